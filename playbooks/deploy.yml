@@ -16,6 +16,9 @@
 - name: Set up the hosts
   ansible.builtin.import_playbook: set_up.yml
 
+- name: Follow the source of a logical move
+  ansible.builtin.import_playbook: private/_move.yml
+
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml
 

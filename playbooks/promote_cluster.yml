@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes a standby cluster the primary one, redundant and backed up. A source of ours stops its writes and follows; a foreign source
 # is stopped by you when the playbook asks. If the source is lost, it states the last commit received, and needs pgha_accept.
+# With method: logical it compares both sides before it asks, and stops and turns round any source itself.
 # After an interruption, run it again. With --check it only shows the plan.
 #
 #   ansible-playbook -i <inventory> playbooks/promote_cluster.yml [-e pgha_confirm=<cluster>] [-e pgha_target=n2]
@@ -17,18 +18,16 @@
   ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Read the secrets
-  hosts: localhost
-  become: false
-  any_errors_fatal: true
-  gather_facts: false
-  vars_files: [vars/cluster.yml]
-  tasks:
-    - name: Read the cluster secrets
-      ansible.builtin.include_role:
-        name: pgha.cluster.secrets
-      vars:
-        secrets_file: "{{ pgha_secrets_file }}"
-        secrets_new_cluster: false
+  ansible.builtin.import_playbook: private/_secrets.yml
+
+- name: Read the status of a logical copy
+  ansible.builtin.import_playbook: private/_status.yml
+  when: pgha_config.move | length > 0
+
+- name: Compare a logical copy with its source
+  ansible.builtin.import_playbook: private/_move_step.yml
+  vars:
+    __pgha_move_state: compared
 
 - name: Check the source
   hosts: pgha_database
@@ -57,6 +56,12 @@
 
 - name: Confirm the promotion
   ansible.builtin.import_playbook: private/_confirm.yml
+
+- name: Promote a logical copy
+  ansible.builtin.import_playbook: private/_move_step.yml
+  vars:
+    __pgha_move_state: promoted
+    __pgha_move_confirmed: true
 
 - name: Promote the cluster
   hosts: pgha_database
@@ -143,7 +148,7 @@
 
 - name: Set up the application's roles and databases
   ansible.builtin.import_playbook: private/_application.yml
-  when: not (ansible_check_mode or hostvars['localhost']['pgha_promotion']['complete'])
+  when: not (ansible_check_mode or pgha_config.move or hostvars['localhost']['pgha_promotion']['complete'])
 
 - name: Back up the promoted cluster
   hosts: "{{ __pgha_backup_hosts }}"

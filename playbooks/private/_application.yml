@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [../vars/cluster.yml]
+  vars_files: [../vars/cluster.yml, ../vars/move.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if none are declared, or there is no primary to apply them on
@@ -23,6 +23,17 @@
       ansible.builtin.meta: end_host
       when: not __pgha_is_primary
 
+    - name: Ask whether they come from the other side of a logical move
+      pgha.cluster._move:
+        state: described
+        own: "{{ __pgha_move_own }}"
+        peer: "{{ __pgha_move_peer }}"
+        password: "{{ __pgha_move_password }}"
+      become: true
+      become_user: postgres
+      register: __pgha_side
+      when: pgha_config.move | length > 0
+
     - name: Apply them on the primary
       ansible.builtin.include_role:
         name: pgha.cluster.application
@@ -31,13 +42,8 @@
         application_users: "{{ pgha_config.users }}"
         application_port: "{{ postgresql_port }}"
         application_postgresql_version: "{{ postgresql_version }}"
+      when: not __pgha_side.read_only | default(false)
 
     - name: Let PgBouncer look up passwords
-      ansible.builtin.include_tasks: ../tasks/proxies.yml
-      vars:
-        __pgha_entry: database
-        __pgha_proxies: [pgbouncer]
-        pgbouncer_postgresql_port: "{{ postgresql_port }}"
-        pgbouncer_postgresql_version: "{{ postgresql_version }}"
-        pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
-      when: pgha_config.proxies.pgbouncer | length > 0
+      ansible.builtin.import_tasks: ../tasks/pooler_logins.yml
+      when: not __pgha_side.read_only | default(false) or pgha_config.databases | map(attribute='name') is subset(__pgha_side.copied)

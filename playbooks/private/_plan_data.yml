@@ -26,10 +26,10 @@
       ansible.builtin.assert:
         that: pgha_secrets_file is file
         fail_msg: >-
-          {{ pgha_secrets_file }} is missing. A standby cluster has the roles of its source, so set pgha_secrets_file to the
-          secrets file of {{ pgha_config.peer.name }}, or to a copy. Nothing was changed.
+          {{ pgha_secrets_file }} is missing. A standby cluster shares the secrets of its source, so set pgha_secrets_file to the
+          secrets file of {{ (pgha_config.peer or pgha_config.move).name }}, or to a copy. Nothing was changed.
         quiet: true
-      when: __pgha_follows and pgha_config.peer.kind == 'cluster'
+      when: (__pgha_follows and pgha_config.peer.kind == 'cluster') or 'cluster' in pgha_config.move and pgha_config.move.role == 'source'
 
     - name: Generate the cluster secrets
       ansible.builtin.include_role:

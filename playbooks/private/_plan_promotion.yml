@@ -18,3 +18,4 @@
         accept: "{{ pgha_config.accept }}"
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_promotion
+      when: not pgha_config.move

@@ -54,6 +54,7 @@ postgresql_extra_packages: "{{ pgha_config.packages }}"
 postgresql_failover_slots: "{{ pgha_config.capabilities.failover_slots }}"
 postgresql_managed: true
 postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"
+postgresql_move_networks: "{{ pgha_config.move.sources | default([]) }}"
 postgresql_peer_networks: "{{ pgha_config.peer.sources | default([]) }}"
 postgresql_pooler_user: "{{ 'pgha_proxy' if pgha_config.proxies.pgbouncer else '' }}"
 postgresql_replication_password: "{{ pgha_secrets.replication_password }}"

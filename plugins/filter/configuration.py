@@ -118,10 +118,14 @@ class Resolver:
         """Return where etcd runs; empty without it."""
         return etcd_layout.layout(self["etcd"], self["servers"], lease=self["capabilities"]["lease"])
 
-    def peer(self) -> dict[str, Any]:
+    def peer(self, method: str = site_layout.PHYSICAL) -> dict[str, Any]:
         """Return the other site; empty without one."""
-        found = site_layout.layout(self["standby_of"], self["standby_cluster"])
+        found = site_layout.layout(self["standby_of"], self["standby_cluster"], method)
         return {**found, "ca": authority(found["ca"], read_text)} if found.get("ca") else found
+
+    def move(self) -> dict[str, Any]:
+        """Return the other side of a logical move; empty without one."""
+        return self.peer(site_layout.LOGICAL)
 
     def repositories(self) -> dict[str, Mapping[str, Any]]:
         """Return the settings of each backup repository, by its stanza."""
@@ -178,7 +182,7 @@ class Resolver:
         if self["control_port"] and self._host in self["topology"]["database"]:
             nodes = self["topology"]["database_addresses"]
             rules.append({"name": "control", "protocol": "tcp", "ports": [str(self["control_port"])], "sources": nodes})
-        if (sources := self["peer"].get("sources")) and self._host in self["topology"]["database"]:
+        if (sources := (self["peer"] or self["move"]).get("sources")) and self._host in self["topology"]["database"]:
             port = str(self._first_node().get("postgresql_port", 5432))
             rules.append({"name": "peer", "protocol": "tcp", "ports": [port], "sources": sources})
         return rules
@@ -225,7 +229,7 @@ DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
-    "copy_target",
+    "copy_target", "move",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

@@ -70,6 +70,7 @@ from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
+from ..module_utils.common.text.sql import quoted
 from ..module_utils.postgres.contents.own_roles import GRANTS, Ask
 from ..module_utils.postgres.gateway import SUPERUSER, Session
 from ..module_utils.postgres.session import PASSWORD, options
@@ -108,14 +109,14 @@ def _role_statement(ask: Ask, role: dict[str, Any]) -> str:
 
 
 def _grant_steps(role: dict[str, Any]) -> Iterator[dict[str, Any]]:
-    name = role["name"].replace('"', '""').replace("%", "%%")
+    name = quoted(role["name"]).replace("%", "%%")
     for grant in GRANTS.get(role.get("job") or "", ()):
         # From PostgreSQL 16 on, a membership keeps the INHERIT that the role had when it was granted.
-        renew = "" if grant.kind else f'REVOKE {grant} FROM "{name}"; '
+        renew = "" if grant.kind else f"REVOKE {grant} FROM {name}; "
         yield {
             "name": f"{grant} for {role['name']}",
             "databases": ["postgres"],
-            "sql": f'{renew}GRANT {grant} TO "{name}"',
+            "sql": f"{renew}GRANT {grant} TO {name}",
             "unless": grant.by_name,
             "parameters": {"role": role["name"], "name": grant.name},
         }
@@ -126,7 +127,9 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     changes, found = [], []
     grants = [step for role in params["roles"] for step in _grant_steps(role)]
     steps = [(step, database) for step in (*grants, *params["steps"]) for database in step["databases"]]
-    login = {"host": params["socket_directory"], "port": params["port"], "options": options(PASSWORD)}
+    # No event trigger fires, such as the DDL freeze of a logical move.
+    quiet = options(PASSWORD | {"session_replication_role": "replica"})
+    login = {"host": params["socket_directory"], "port": params["port"], "options": quiet}
     with contextlib.ExitStack() as stack:
 
         @functools.lru_cache(maxsize=1)

@@ -57,6 +57,7 @@ lines:
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
+from ..module_utils.common.errors import UNCHANGED, PghaError
 from ..module_utils.operations.remove_cluster import survivor
 from ..module_utils.stacks.registry import read_discovered
 
@@ -64,6 +65,8 @@ from ..module_utils.stacks.registry import read_discovered
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     cluster = read_discovered(params["servers"])
+    if any(node.vitals.move for node in cluster.nodes):
+        raise PghaError("A logical move has not ended.", next_step=f"run end_move.yml first. {UNCHANGED}")
     primary = survivor(cluster, params["begun"], params["lost"], params["accept"])
     standbys = [node.name for node in cluster.others(primary) if node.reached]
     lines = [

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.clients.application import Application, application_on
 from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, second_site
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, ExampleCluster, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.wan import ROUND_TRIP_SECONDS
 
 APPLICATIONS: list[Application] = []
 
@@ -46,7 +47,8 @@ def application(cluster: ExampleCluster) -> Iterator[Application]:
 @pytest.fixture(scope="module")
 def sites(request: pytest.FixtureRequest, application: Application) -> Iterator[Sites]:
     """That cluster, and the empty servers of the journey's SECOND at another site."""
-    with second_site(application.cluster, request.module.SECOND) as second:
+    round_trip = getattr(request.module, "ROUND_TRIP_SECONDS", ROUND_TRIP_SECONDS)
+    with second_site(application.cluster, request.module.SECOND, round_trip) as second:
         yield Sites(application, second)
 
 

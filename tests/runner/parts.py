@@ -30,7 +30,17 @@ ROTATION = (
     "cloud",
     "sites_mixed",
 )
-TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration", "deleted_data")
+TWO_SITES = (
+    "sites",
+    "sites_pacemaker",
+    "sites_patroni",
+    "sites_repository",
+    "migration",
+    "deleted_data",
+    "move",
+    "move_patroni",
+    "move_plain",
+)
 JOURNEYS = (
     *EVERY_RUN,
     *ROTATION,

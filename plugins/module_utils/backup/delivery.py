@@ -23,6 +23,7 @@ from typing import IO
 
 from ..common.errors import PghaError
 from ..common.files import sync
+from ..common.text.sql import quoted
 from ..postgres import disk_space, pgdata
 from ..postgres.config import private_instance
 from ..postgres.gateway import Session
@@ -46,11 +47,6 @@ TABLESPACES = "SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace"
 WAL_LIMIT = "SELECT pg_size_bytes(current_setting('max_wal_size'))"
 Rooms = Mapping[str, Mapping[str, int]]
 """By node, the bytes that each file system can spare, by its first directory. That of the data comes first."""
-
-
-def quoted(name: str) -> str:
-    """Return a name as an SQL identifier."""
-    return '"' + name.replace('"', '""') + '"'
 
 
 def refuse_without_room(sizes: Sequence[tuple[str, int]], rooms: Rooms) -> None:

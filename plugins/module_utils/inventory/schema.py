@@ -100,6 +100,11 @@ _PEER_KEYS = {
     "port": Key("int", "The port of its PostgreSQL. By default, that of this cluster."),
     "networks": Key("list", "Further networks that its nodes connect from, as with NAT or several interfaces."),
     "ca": Key("str", "The authority of its certificates, as PEM text or a file on the controller."),
+    "method": Key(
+        "str",
+        "`physical`, or `logical` for a [move to another version](../guides/logical-move.md).",
+        default="physical",
+    ),
     "apply_delay": Key("str", "For how long this cluster holds commits back while it follows, such as `1h`."),
 }
 
@@ -647,7 +652,8 @@ _RUN = {
     "target": Variable(
         "str",
         "The node to promote, rebuild, add or remove, or to read a backup on. `switchover`, `rebuild_standby`, "
-        "`promote_cluster`, `drill` and those for backups can choose one themselves. `rolling_restart` refuses it.",
+        "`promote_cluster`, `drill` and those for backups can choose one themselves. `rolling_restart` refuses it. "
+        "In a logical move, one of the source's `hosts` leads back to it.",
         readers.node,
         default="",
         playbooks=(
@@ -688,6 +694,11 @@ _RUN = {
             "peer_data_loss": "Both sites have taken writes, and this one is kept.",
             "collation_mismatch": "An upgrade or a copy proceeds although text indexes have other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
+            "ddl_freeze": "DDL fails on both sides of a logical move, until it ends.",
+            "replica_identity_full": "A logical move sets REPLICA IDENTITY FULL on the tables without a key.",
+            "left_behind": "A logical move goes ahead without what it has listed as not carried over exactly.",
+            "copy_again": "The copy in a logical move is erased and made anew, where it has a gap or differs.",
+            "unprotected": "A logical copy is promoted although it is not redundant, backed up and healthy.",
         },
         playbooks=(
             "deploy",
@@ -698,6 +709,7 @@ _RUN = {
             "promote_cluster",
             "rebuild_standby",
             "remove_cluster",
+            "end_move",
         ),
     ),
     "accept_loss": Variable(
@@ -899,7 +911,7 @@ _RUN = {
         "The name of the cluster, as confirmation. Without it, the playbook asks.",
         spellings.keyword,
         default="",
-        playbooks=("drill", "promote_cluster", "remove_cluster", "restore", "upgrade"),
+        playbooks=("drill", "end_move", "promote_cluster", "remove_cluster", "restore", "upgrade"),
     ),
     "drill_faults": Variable(
         "list",

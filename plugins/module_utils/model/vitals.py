@@ -18,6 +18,7 @@ from ..common.settings_file import known_fields
 from .backups import age
 from .codes import Code
 from .findings import Finding
+from .move import MoveView
 from .rehearsal import Obstacle
 from .site import SiteView
 
@@ -64,6 +65,7 @@ class Vitals:
     :ivar xid_age: on a primary, the age of the oldest unfrozen transaction or multixact ID.
     :ivar xid_holder: if that is high, the ``what`` that keeps VACUUM from freezing, and the SQL that would ``end`` it.
     :ivar logged: by topic, the cause of a failure in the server log.
+    :ivar move: on a primary, a :class:`.move.MoveView` as plain data; empty without a logical move.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -86,6 +88,7 @@ class Vitals:
     xid_age: int | None = None
     xid_holder: dict[str, str] = field(default_factory=dict)
     logged: dict[str, str] = field(default_factory=dict)
+    move: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
@@ -96,6 +99,11 @@ class Vitals:
     def site_view(self) -> SiteView:
         """The node's relation to the other site."""
         return SiteView.of(self.site)
+
+    @property
+    def move_view(self) -> MoveView:
+        """The cluster's part in a logical move."""
+        return MoveView(**known_fields(MoveView, self.move))
 
     @property
     def damaged(self) -> bool:
@@ -154,6 +162,7 @@ class Vitals:
         if self.observer_stale:
             yield Finding(Code.OBSERVER_STALE, f"pgha-observer on {node} publishes no state, so it sends no alerts")
         yield from self.site_view.problems(node)
+        yield from self.move_view.problems()
 
     def space_problems(self, node: str) -> Iterator[Finding]:
         """Yield each file system of PostgreSQL that is nearly full."""

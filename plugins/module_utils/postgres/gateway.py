@@ -182,7 +182,7 @@ class Session:
         with self._guarded(seconds):
             cursor = self._opened.cursor()
             cursor.execute(statement, values)
-            return list(cursor.fetchall()) if cursor.description else []
+            return [] if cursor.description is None else list(cursor.fetchall())
 
     def run(self, statement: str, *, seconds: float = QUERY_SECONDS) -> list[Any]:
         """The same for a statement without parameters, in which a name may contain a percent sign."""

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.findings import Finding
+from ..model.move import COPY_AGAIN
 from ..model.site import KEEP_THIS_SITE
 from ..runtime.site_state import Phase
 
@@ -65,8 +66,21 @@ def _choice(cluster: ClusterState) -> str:
     return f"{decide}; the status of {peer} has both commands"
 
 
+def _of_move(cluster: ClusterState, node: NodeState, code: Code) -> str:
+    play, move = cluster.config.play, node.vitals.move_view
+    if code is Code.PROMOTION_INCOMPLETE:
+        return f"if it has ended, run promote_cluster.yml again, with the inventory of this cluster or of {move.peer}"
+    if move.broken:
+        return f"{play('deploy')} -e pgha_accept={COPY_AGAIN}; or, to give the move up: {play('end_move')}"
+    if code is Code.SOURCE_NOT_STREAMING:
+        return f"if no copy is running: {play('deploy')}"
+    return f"see the status of {move.peer}"
+
+
 def action(cluster: ClusterState, node: NodeState, code: Code) -> str:
     """Return what to do about a problem of a node's :class:`..model.site.SiteView`."""
+    if node.vitals.move:
+        return _of_move(cluster, node, code)
     rebuild, source = cluster.config.play("rebuild_standby", node.name), node.site.source
     undecided = code is Code.SOURCE_NOT_STREAMING and any(other.site.undecided for other in cluster.nodes)
     if undecided or code in (Code.SITES_DIVERGED, Code.PEER_ACCEPTS_WRITES):
@@ -82,6 +96,11 @@ def action(cluster: ClusterState, node: NodeState, code: Code) -> str:
 
 def as_json(cluster: ClusterState) -> dict[str, object] | None:
     """Return the part of the JSON report."""
+    for node in (node for node in cluster.nodes if node.vitals.move_view.follows):
+        move = node.vitals.move_view
+        lag = {"streaming": move.streaming, "lag_bytes": move.lag_bytes, "lag_seconds": move.lag_seconds}
+        logical = {"phase": Phase.FOLLOWING.value, "upstream": move.peer, **lag, "apply_delay_seconds": 0}
+        return {"source": move.peer, "nodes": {node.name: logical}}
     if not cluster.follows:
         return None
     names = ("upstream", "streaming", "lag_bytes", "lag_seconds", "apply_delay_seconds")

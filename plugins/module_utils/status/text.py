@@ -38,6 +38,8 @@ def headline(status: Status) -> str:
     summary, redundancy = SUMMARIES[status.health], "redundant" if status.redundant else "NOT REDUNDANT"
     if cluster.follows:
         summary = f"standby cluster of {site.source_of(cluster)}, which accepts no writes"
+    elif primary and status.health is Health.OK and primary.vitals.move_view.follows:
+        summary = f"read-only logical copy of {primary.vitals.move_view.peer}"
     elif primary and status.health is Health.DOWN:
         summary = f"{primary.name} is primary, but clients cannot reach it"
     # What could not be queried is not reported as lost, because an operator who believes that may do harm.
@@ -96,6 +98,7 @@ def details(cluster: ClusterState) -> Iterator[str]:
         if (seconds := node.vitals.promotion_seconds) is not None:
             estimate = f"about {seconds:.0f} s" if seconds >= 1 else "less than 1 s"
             yield f"a promotion of {node.name} would replay WAL for {estimate}"
+    yield from (node.vitals.move_view.describe() for node in cluster.nodes if node.vitals.move)
     yield from disk_lines(cluster)
     yield from backups.lines(cluster)
     votes, witness = cluster.manager.votes, cluster.config.witness or cluster.advice.witness

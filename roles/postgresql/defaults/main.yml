@@ -18,6 +18,7 @@ postgresql_socket_users: []
 postgresql_client_networks: []
 postgresql_server_addresses: []
 postgresql_peer_networks: []
+postgresql_move_networks: []
 postgresql_replication_user: pgha_replication
 postgresql_rewind_user: pgha_rewind
 postgresql_monitor_user: pgha_monitor

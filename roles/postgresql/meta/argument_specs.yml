@@ -217,6 +217,12 @@ argument_specs:
         type: str
         default: ""
         description: Archive with this command, which must also serve O(postgresql_archive_directory). The playbooks set it for C(pgha_backup).
+      postgresql_move_networks:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.4.0
+        description: The networks from which the other side of a logical move connects. The playbooks set it.
       postgresql_peer_networks:
         type: list
         elements: str

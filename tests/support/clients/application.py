@@ -63,6 +63,7 @@ class Application:
         self.cluster, self.hosts = cluster, ""
         self.faults = FaultLog(cluster.work / "faults.json")
         self._load = contextlib.ExitStack()
+        self._further: list[str] = []
 
     @property
     def tablespace(self) -> str:
@@ -126,6 +127,16 @@ class Application:
     def resume(self) -> None:
         """Start its load."""
         self._load.enter_context(load.running(self._environment(), self.cluster.work / "load.log"))
+        for database in self._further:
+            environment = {**self._environment(), "PGDATABASE": database}
+            self._load.enter_context(load.running(environment, self.cluster.work / "load.log", ("--rate=5",)))
+
+    def also_load(self, database: str) -> None:
+        """Run a light pgbench in a further database."""
+        self._client("pgbench", "--initialize", "--init-steps=dtGvp", "--scale=5", database)
+        self._further.append(database)
+        self.stop()
+        self.resume()
 
     def stop(self) -> None:
         """Stop its load."""

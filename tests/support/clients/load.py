@@ -32,8 +32,8 @@ RETRY_SECONDS = 0.5
 LIMIT_SECONDS = 24 * 3600
 
 
-def _run(environment: Mapping[str, str], log: Path, stopped: threading.Event) -> None:
-    argv = ["pgbench", "--no-vacuum", f"--client={CLIENTS}", f"--rate={RATE}", f"--time={SESSION_SECONDS}", *MIX]
+def _run(environment: Mapping[str, str], log: Path, mix: tuple[str, ...], stopped: threading.Event) -> None:
+    argv = ["pgbench", "--no-vacuum", f"--client={CLIENTS}", f"--rate={RATE}", f"--time={SESSION_SECONDS}", *mix]
     limit = time.monotonic() + LIMIT_SECONDS
     with log.open("ab") as errors:
         while not stopped.is_set() and time.monotonic() < limit:
@@ -45,14 +45,14 @@ def _run(environment: Mapping[str, str], log: Path, stopped: threading.Event) ->
 
 
 @contextlib.contextmanager
-def running(environment: Mapping[str, str], log: Path) -> Iterator[None]:
+def running(environment: Mapping[str, str], log: Path, mix: tuple[str, ...] = MIX) -> Iterator[None]:
     """Run the load.
 
     :param environment: with libpq's variables for the primary.
     :param log: receives pgbench's errors.
     """
     stopped = threading.Event()
-    thread = threading.Thread(target=_run, args=(environment, log, stopped), daemon=True)
+    thread = threading.Thread(target=_run, args=(environment, log, mix, stopped), daemon=True)
     thread.start()
     try:
         yield

@@ -128,9 +128,9 @@ def _new_data_directory(programs: Path) -> Path:
 
 
 @contextlib.contextmanager
-def local_postgres(*settings: str) -> Iterator[LocalPostgres]:
+def local_postgres(*settings: str, programs: Path | None = None) -> Iterator[LocalPostgres]:
     """Run a new primary. Afterwards every process in its directory is killed."""
-    programs = binaries()
+    programs = programs or binaries()
     # Not pytest's tmp_path, which PostgreSQL's user cannot enter.
     with tempfile.TemporaryDirectory(prefix="pgha-", dir="/tmp") as name:
         shutil.chown(name, OWNER, OWNER)

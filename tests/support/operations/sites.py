@@ -184,9 +184,11 @@ def stated_commit(output: str) -> int:
 
 
 @contextlib.contextmanager
-def second_site(first: ExampleCluster, example: Example) -> Iterator[ExampleCluster]:
+def second_site(
+    first: ExampleCluster, example: Example, round_trip: float = wan.ROUND_TRIP_SECONDS
+) -> Iterator[ExampleCluster]:
     """Provide the empty servers of another site, with a cluster of another name and the same application password."""
-    with on_a_lab(example) as second, wan.between(first.prefix, second.prefix):
+    with on_a_lab(example) as second, wan.between(first.prefix, second.prefix, round_trip):
         second.cluster_name, second.password = f"{SHOP}-dr", first.password
         second.playbooks.variables |= {"pgha_cluster_name": second.cluster_name, "vault_shop_password": first.password}
         yield second

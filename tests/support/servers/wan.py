@@ -36,11 +36,11 @@ def _must(command: str) -> None:
 
 
 @contextlib.contextmanager
-def between(first: str, second: str) -> Iterator[None]:
+def between(first: str, second: str, round_trip: float = ROUND_TRIP_SECONDS) -> Iterator[None]:
     """Route between the labs of two prefixes, without NAT."""
     table = first.replace(".", "")
     device, undo = f"pgha-wan{table}", []
-    argv = [sys.executable, "-m", __name__, device, str(ROUND_TRIP_SECONDS / 2)]
+    argv = [sys.executable, "-m", __name__, device, str(round_trip / 2)]
     with subprocess.Popen(argv, env={**os.environ, "PYTHONPATH": os.pathsep.join(filter(None, sys.path))}) as process:
         try:
             wait_until(Path("/sys/class/net", device).exists, 30, "the TUN device exists")

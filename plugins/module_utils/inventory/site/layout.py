@@ -18,6 +18,7 @@ from ...common.text import spellings
 from ...common.text.ip import address, comparable, network
 from ...model.backups import SECOND
 from ...model.inventory import Inventory, Problem, addresses_of, is_number_in
+from ...model.move import ROLE
 from ...model.site import site_slot
 from ...site.config import CLUSTER, POSTGRESQL, REPOSITORY
 from ...stacks.base import Stack
@@ -28,6 +29,11 @@ KEYS = {
     CLUSTER: ("cluster", "hosts", "port", "networks", "ca", "apply_delay"),
     POSTGRESQL: ("hosts", "port", "user", "password", "sslmode", "ca", "apply_delay"),
     REPOSITORY: ("stanza", "pgbackrest", "apply_delay"),
+}
+PHYSICAL, LOGICAL = "physical", "logical"
+LOGICAL_KEYS = {
+    CLUSTER: ("cluster", "hosts", "port", "networks", "ca"),
+    POSTGRESQL: ("hosts", "port", "user", "password", "networks", "sslmode", "ca"),
 }
 REQUIRED = {CLUSTER: ("cluster", "hosts"), POSTGRESQL: ("hosts", "user", "password"), REPOSITORY: KEYS[REPOSITORY][:2]}
 COPY_KEYS = ("stanza", "pgbackrest", "restore_to", "restore_point")
@@ -79,6 +85,16 @@ def _postgresql(where: str, given: Mapping[str, Any]) -> Iterator[Problem]:
         yield Problem(f"{where}.sslmode", f"{mode!r} is refused; valid values are {', '.join(SSLMODES)}")
     elif mode != "require" and "ca" not in given:
         yield Problem(where, "needs ca, the issuer of the source's certificate; or sslmode: require to trust any")
+
+
+def _logical(where: str, given: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem]:
+    settings = {str(name).lower(): value for name, value in inventory.values["postgresql_settings"].items()}
+    if str(settings.get("wal_level")).lower() != LOGICAL:
+        yield Problem(where, "needs wal_level: logical in pgha_postgresql_settings, for the way back too")
+    if given.get("user", ROLE) != ROLE:
+        yield Problem(f"{where}.user", f"must be {ROLE}, a superuser that only the move uses")
+    if not given.get("networks") and not all(map(address, given["hosts"])):
+        yield Problem(where, "needs addresses in hosts, or the key networks: the source connects back")
 
 
 def _repository(where: str, given: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem]:
@@ -133,9 +149,15 @@ def site_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
             yield Problem(where, "must be a mapping, such as {cluster: orders, hosts: [10.0.0.11, 10.0.0.12]}")
             continue
         kind = kind_of(given) if where == "pgha_standby_of" else CLUSTER
-        for key in (key for key in given if key not in KEYS[kind]):
-            yield Problem(f"{where}.{key}", f"is unknown for a {kind}; valid keys are {', '.join(KEYS[kind])}")
-        if missing := [key for key in REQUIRED[kind] if given.get(key) in (None, "", [], {})]:
+        logical = (method := given.get("method", PHYSICAL)) == LOGICAL
+        if method not in (PHYSICAL, LOGICAL) or (logical and kind == REPOSITORY):
+            yield Problem(f"{where}.method", f"{method!r} is refused; it is {PHYSICAL}, or {LOGICAL} from a server")
+            continue
+        valid = (*(LOGICAL_KEYS if logical else KEYS)[kind], "method")
+        for key in (key for key in given if key not in valid):
+            yield Problem(f"{where}.{key}", f"is unknown for a {method} {kind}; valid keys are {', '.join(valid)}")
+        known = {"user": ROLE, **given} if logical else given
+        if missing := [key for key in REQUIRED[kind] if known.get(key) in (None, "", [], {})]:
             yield Problem(where, f"lacks {' and '.join(missing)}")
             continue
         delay = given.get("apply_delay", "0s")
@@ -143,19 +165,21 @@ def site_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
             yield Problem(f"{where}.apply_delay", f"{delay!r} is not a time with its unit, such as 30min, up to 24d")
         yield from _repository(where, given, inventory) if kind == REPOSITORY else _hosts(where, given, inventory)
         yield from _cluster(where, given, inventory, stack) if kind == CLUSTER else ()
-        yield from _postgresql(where, given) if kind == POSTGRESQL else ()
+        yield from _logical(where, given, inventory) if logical else ()
+        yield from _postgresql(where, known) if kind == POSTGRESQL else ()
 
 
-def layout(standby_of: Mapping[str, Any], standby_cluster: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the peer with every key; empty without one.
+def layout(standby_of: Mapping[str, Any], standby_cluster: Mapping[str, Any], method: str = PHYSICAL) -> dict[str, Any]:
+    """Return the peer with every key; empty without one that uses this method.
 
     ``role`` is its role at the first deploy, ``sources`` are the networks that it may connect from, and ``slots``
     those of its nodes.
     """
-    if not (given := standby_of or standby_cluster):
+    if not (given := standby_of or standby_cluster) or given.get("method", PHYSICAL) != method:
         return {}
     kind, hosts = kind_of(given), given.get("hosts", [])
     ours = hosts if kind == CLUSTER else []
+    admitted = filter(address, hosts) if method == LOGICAL else ours
     defaults = {"hosts": [], "sslmode": "verify-ca", "ca": "", "pgbackrest": {}}
     return {
         **defaults,
@@ -164,6 +188,6 @@ def layout(standby_of: Mapping[str, Any], standby_cluster: Mapping[str, Any]) ->
         "kind": kind,
         "apply_delay_seconds": int(given.get("apply_delay", "0s")[:-1]),
         "name": given.get("cluster") or given.get("stanza") or hosts[0],
-        "sources": [*map(spellings.network, ours), *given.get("networks", ())],
+        "sources": [*map(spellings.network, admitted), *given.get("networks", ())],
         "slots": [site_slot(given["cluster"], number + 1) for number in range(len(ours))],
     }

@@ -61,6 +61,7 @@ def peer(value: Any) -> Any:
         value,
         **dict.fromkeys(("stanza", "user", "ca"), spellings.text),
         cluster=spellings.keyword,
+        method=spellings.keyword,
         sslmode=lambda mode: str(spellings.keyword(mode)).replace("_", "-"),
         hosts=_hosts,
         port=spellings.integer,

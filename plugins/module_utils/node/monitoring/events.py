@@ -71,6 +71,7 @@ class Kind(enum.Enum):
     STANDBY_CLUSTER_LAGGING = ("warning", "A node of a standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = ("warning", "No node of the standby cluster streams from this primary.")
     PEER_ACCEPTS_WRITES = ("critical", "The former source of a promoted cluster accepts writes too.")
+    PROMOTION_INCOMPLETE = ("warning", "The promotion in a logical move lasts long, or was interrupted.")
     SITES_DIVERGED = ("critical", "Each site may have commits that the other lacks.")
     TEST_COPY_HELD = ("warning", "A node of a standby cluster is the test copy of a drill.")
     DISK_HUNG = ("critical", "A file system completes no write.")

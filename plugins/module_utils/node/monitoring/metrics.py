@@ -33,7 +33,12 @@ def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot],
 
 
 def _site(read: Callable[[SiteView], float | None]) -> Callable[[Snapshot], float | None]:
-    return lambda state: read(site) if (site := state.vitals.site_view).phase.unmanaged else None
+    def value(state: Snapshot) -> float | None:
+        if (move := state.vitals.move_view).follows:
+            return read(SiteView(streaming=move.streaming, lag_bytes=move.lag_bytes, lag_seconds=move.lag_seconds))
+        return read(site) if (site := state.vitals.site_view).phase.unmanaged else None
+
+    return value
 
 
 def _ails(code: Code) -> Callable[[Snapshot], float | None]:

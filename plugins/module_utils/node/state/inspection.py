@@ -90,6 +90,7 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     return replace(
         found,
         **vitals.of_host(config, primary=role == snapshot.PRIMARY),
+        move=vitals.of_move(config, found),
         kept_bytes=_kept_bytes(Path(config.data_directory).resolve()) if config.data_directory else {},
         inaccessible=[str(path) for path in files],
         packages=packages.installed(run, version, config.packages) if version else {},

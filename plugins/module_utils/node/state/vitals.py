@@ -18,7 +18,7 @@ import threading
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
@@ -26,9 +26,13 @@ from ...common.errors import PghaError
 from ...common.runner import output_of
 from ...model.codes import Code
 from ...model.findings import Finding
+from ...model.move import MoveView
 from ...model.vitals import Vitals
+from ...move import view as move_view
+from ...move.side import RECORD, Record
 from ...postgres.contents import damage, wraparound
 from ...postgres.disk_space import mounts_of
+from ...postgres.gateway import SUPERUSER
 from ...postgres.local.ping import SSL_REQUEST
 from ...postgres.rebuild.clone import links
 from ..config import PATH, RUN_DIRECTORY, NodeConfig
@@ -113,7 +117,16 @@ def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
     lags = {name: behind[name.lower()] for name in config.peers if name.lower() in (behind or ()) and not standby}
     unexplained = failures if (last_failure or 0) > verified.sound_at else 0
     known = replace(known, replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained)
-    return known if standby else replace(known, **wraparound.read(ask))
+    if standby:
+        return known
+    record = Record.of(ask(RECORD)[0][0])
+    move = asdict(MoveView(record.peer, record.writable, record.switching)) if record.term else {}
+    return replace(known, **wraparound.read(ask), move=move)
+
+
+def of_move(config: NodeConfig, server: Vitals) -> dict[str, Any]:
+    """Return the state of a logical move, which takes a connection to the other side."""
+    return asdict(move_view.read(config.login(SUPERUSER), server.move_view)) if server.move else {}
 
 
 def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
@@ -180,7 +193,7 @@ class Watch:
         self._fresh = self._deploying = False
 
     def _collect(self, server: Vitals, primary: bool) -> None:
-        self.vitals = replace(server, **of_host(self._config, primary=primary))
+        self.vitals = replace(server, **of_host(self._config, primary=primary), move=of_move(self._config, server))
         self._deploying, self._fresh = is_deploying(self._config), True
 
     def poll(self, ask: Ask | None, *, primary: bool) -> None:

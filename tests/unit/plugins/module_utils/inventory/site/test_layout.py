@@ -14,6 +14,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry impor
 
 OURS = {"cluster": "orders", "hosts": ["10.1.0.1", "10.1.0.2"]}
 FOREIGN = {"hosts": "old.example.com", "user": "mover", "password": " p:w ", "sslmode": "require"}
+LOGICAL = {"method": " Logical", "hosts": "10.1.0.1", "password": "p", "sslmode": "require"}
+DECODING = {"postgresql_settings": {"wal_level": "logical"}}
 REPOSITORY = {"stanza": "Old", "pgbackrest": {"repo1-path": "/backups"}}
 
 
@@ -53,6 +55,14 @@ def test_a_password_and_the_options_of_a_repository_stay_what_they_are():
     assert options["pgbackrest"] == {"repo1-host-port": "8432", "repo1-storage-verify-tls": "n"}
 
 
+def test_a_logical_move_is_no_physical_peer_and_admits_any_source():
+    assert (
+        found(standby_of=LOGICAL, **DECODING) == found(standby_cluster={**OURS, "method": "logical"}, **DECODING) == ""
+    )
+    given = site_readers.peer(LOGICAL)
+    assert (layout(given, {}), layout(given, {}, "logical")["sources"]) == ({}, ["10.1.0.1/32"])
+
+
 def test_only_a_cluster_of_ours_is_admitted_and_gets_slots():
     peer = layout({}, {**OURS, "networks": ["10.9.0.0/16"]})
     assert (peer["role"], peer["sources"]) == ("standby", ["10.1.0.1/32", "10.1.0.2/32", "10.9.0.0/16"])
@@ -66,6 +76,12 @@ def test_only_a_cluster_of_ours_is_admitted_and_gets_slots():
         ({"standby_of": OURS, "stack": "drbd"}, "refused on the stack drbd"),
         ({"standby_cluster": OURS, "stack": "patroni", "replication_mode": "strict"}, "strict mode on Patroni"),
         ({"standby_of": OURS, "standby_cluster": OURS}, "one peer"),
+        ({"standby_of": LOGICAL}, "needs wal_level: logical"),
+        ({"standby_of": {**LOGICAL, "user": "postgres"}, **DECODING}, "must be pgha_move"),
+        ({"standby_of": {**LOGICAL, "hosts": "old"}, **DECODING}, "connects back"),
+        ({"standby_of": {**LOGICAL, "apply_delay": "1h"}, **DECODING}, "apply_delay: is unknown"),
+        ({"standby_of": {**REPOSITORY, "method": "logical"}}, "from a server"),
+        ({"standby_of": {**OURS, "method": "dump"}}, "'dump' is refused"),
         ({"standby_of": "orders"}, "must be a mapping"),
         ({"standby_of": True}, "must be a mapping"),
         ({"standby_of": {"cluster": "orders"}}, "lacks hosts"),

@@ -1,0 +1,197 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes one side a logical copy of the other. Every step can be repeated.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..common.errors import PghaError
+from ..common.runner import run
+from ..common.text.sizes import rounded_size
+from ..common.text.sql import quoted
+from ..model.move import COPY_AGAIN, ROLE
+from ..postgres.disk_space import mounts_of, spare_bytes
+from ..postgres.rebuild.clone import conninfo
+from ..postgres.session import options, pinned
+from . import definitions, gate, obstacles, shared_objects, stream
+from .obstacles import Obstacle
+from .side import LONG_SECONDS, SETTINGS, Say, Side
+
+UNFINISHED = f"{ROLE}_new"
+"""The name of a database until it is closed, so that no client can write to it."""
+COPIED = f"""SELECT count(*) FILTER (WHERE srsubstate = 'r'), count(*), pg_database_size(current_database())
+FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid WHERE subname = '{ROLE}'"""
+
+
+@dataclass(frozen=True)
+class Job:
+    """What the node that runs a move knows.
+
+    :ivar own: its side.
+    :ivar own_roles: the roles of its cluster that are not named ``pgha_*``.
+    :ivar directories: those for its tablespaces.
+    """
+
+    own: Side
+    binaries: Path
+    data: Path
+    accept: Collection[str]
+    own_roles: Collection[str]
+    directories: Sequence[str]
+    say: Say
+
+    def accepted(self, source: Side) -> set[str]:
+        """Return what was agreed to in this run or at the beginning."""
+        return {*self.accept, *source.record.accepted}
+
+    def can_dump(self, source: Side, copy: Side) -> bool:
+        """Return whether this node's pg_dump can give the copy its schema."""
+        return copy is self.own and copy.version >= source.version
+
+
+def _program(job: Job, name: str, login: Mapping[str, object], database: str, *words: str) -> None:
+    public = conninfo({**{key: value for key, value in login.items() if key != "password"}, "dbname": database})
+    environment = {"PGOPTIONS": options(pinned() | SETTINGS), "PGPASSWORD": str(login.get("password", ""))}
+    done = run([str(job.binaries / name), f"--dbname={public}", *words], timeout=LONG_SECONDS, env=environment)
+    if done.rc:
+        raise PghaError(f"{name} has failed on the schema.", said=done.stderr)
+
+
+def _drop(side: Side, database: str) -> None:
+    side.release(database)
+    if side.ask("SELECT FROM pg_database WHERE datname = %s AND datistemplate", database):
+        side.ask(f"ALTER DATABASE {quoted(database)} IS_TEMPLATE false")
+    side.ask(f"DROP DATABASE IF EXISTS {quoted(database)} WITH (FORCE)", seconds=LONG_SECONDS)
+
+
+def _create(job: Job, source: Side, copy: Side, database: str) -> None:
+    job.say(f"{database}: copying the schema")
+    _drop(copy, UNFINISHED)
+    [properties] = source.column(shared_objects.NEW_DATABASE, database)
+    copy.ask(f"CREATE DATABASE {UNFINISHED} {properties}", seconds=LONG_SECONDS)
+    with tempfile.NamedTemporaryFile() as dump:
+        chosen = ("--schema-only", "--no-subscriptions", "--format=custom", f"--file={dump.name}")
+        _program(job, "pg_dump", source.login, database, *chosen)
+        _program(job, "pg_restore", copy.login, UNFINISHED, "--exit-on-error", dump.name)
+    gate.set_closed(copy, UNFINISHED, closed=True)
+    copy.release(UNFINISHED)
+    _drop(copy, database)
+    copy.ask(f"ALTER DATABASE {UNFINISHED} RENAME TO {quoted(database)}")
+
+
+def _begin(job: Job, source: Side, copy: Side, database: str) -> None:
+    """Give the copy an empty database and a subscription, which is enabled last."""
+    record = copy.record
+    copied, different = ([name for name in names if name != database] for names in (record.copied, record.different))
+    copy.note(copied=copied, different=different, databases=sorted({*record.databases, database}))
+    stream.unsubscribe(copy, database)
+    source.note(databases=sorted({*source.record.databases, database}))
+    gate.install(source, database, job.say)
+    definitions.remember(source, database)
+    if job.can_dump(source, copy):
+        _create(job, source, copy, database)
+    else:
+        names = [*(table.name for table in gate.tables(copy, database)), f"{ROLE}.marker"]
+        copy.ask(f"TRUNCATE {', '.join(names)}", database=database, seconds=LONG_SECONDS)
+    definitions.remember(copy, database)
+    job.say(f"{database}: waiting for the transactions that run on {source.name}")
+    stream.subscribe(source, copy, database, copy_data=True)
+    stream.enable(copy, database)
+
+
+def _wait_copied(job: Job, source: Side, copy: Side, database: str) -> None:
+    [size] = source.column("SELECT pg_database_size(%s)", database)
+    state = {"ready": False}
+
+    def tell(_lag: int) -> None:
+        [(ready, count, arrived)] = copy.ask(COPIED, database=database)
+        state["ready"] = ready == count
+        job.say(f"{database}: {ready} of {count} tables copied, {rounded_size(arrived)} of {rounded_size(size)}")
+
+    stream.wait(source, copy, database, lambda: state["ready"], tell)
+    job.say(f"{database}: collecting statistics")
+    copy.ask("ANALYZE", database=database, seconds=LONG_SECONDS)
+    copy.note(copied=sorted({*copy.record.copied, database}))
+
+
+def defects(source: Side, copy: Side, database: str) -> list[str]:
+    """Return why a database that was copied needs a new copy, as far as that is known without reading rows."""
+    if damage := stream.damage(source, copy, database):
+        return [damage]
+    opened = [f"{database} on {copy.name} is open for writes"] * (not gate.is_closed(copy, database))
+    return [*opened, *definitions.differences(source, copy, database)]
+
+
+def _unknown(copy: Side, database: str) -> Iterator[Obstacle]:
+    """A database that the move has not made is replaced only if it is empty, or the remains of an earlier move."""
+    if not copy.column("SELECT datallowconn FROM pg_database WHERE datname = %s", database)[0]:
+        yield Obstacle(f"the closed database {database} on {copy.name} would be dropped", COPY_AGAIN)
+    elif copy.column(obstacles.OBJECTS, database=database):
+        yield Obstacle(f"{copy.name} has a database {database} of its own: drop it, if it is not needed")
+
+
+def plan(job: Job, source: Side, copy: Side) -> list[str]:
+    """Return the databases to copy from the start.
+
+    :raises PghaError: with every obstacle.
+    """
+    found = list(obstacles.of_move(source, copy, job.directories if copy is job.own else None))
+    record, wanted, present, todo = copy.record, source.databases(), copy.databases(), []
+    found += [Obstacle(f"the database {name} exists only on {copy.name}") for name in present if name not in wanted]
+    for database in wanted:
+        if database in present and database not in record.databases:
+            found += _unknown(copy, database)
+        elif database in record.copied and database in present:
+            if not (defect := "; ".join(defects(source, copy, database)) or _stalled(job, copy, database)):
+                continue
+            found.append(Obstacle(f"{defect}, so {database} on {copy.name} must be erased and copied", COPY_AGAIN))
+        elif database in present and not stream.damage(source, copy, database) and not _stalled(job, copy, database):
+            continue
+        todo.append(database)
+        if database not in present and not job.can_dump(source, copy):
+            found.append(Obstacle(f"the schema of {database} cannot be copied from {source.name} to an older version"))
+    sizes = "SELECT coalesce(sum(pg_database_size(oid)), 0)::bigint FROM pg_database WHERE datname = ANY (%s::text[])"
+    needed = source.column(sizes, todo)[0] - copy.column(sizes, todo)[0]
+    places = mounts_of([job.data, *map(Path, job.directories)])
+    if copy is job.own and todo and needed > (free := sum(map(spare_bytes, places.values()))):
+        found.append(Obstacle(f"the copy needs {rounded_size(needed)}, and {copy.name} has {rounded_size(free)} free"))
+    obstacles.refuse(found, job.accepted(source), f"{copy.name} does not follow {source.name}")
+    return todo
+
+
+def _stalled(job: Job, copy: Side, database: str) -> str:
+    """A worker that is not connected may only be restarting, so this counts only if a new copy was asked for."""
+    found = stream.subscription(copy, database)
+    return "its worker fails" if COPY_AGAIN in job.accept and found and found.errors and found.behind is None else ""
+
+
+def follow(job: Job, source: Side, copy: Side) -> tuple[bool, list[str]]:
+    """Return whether anything was changed, and the databases whose copy this run has completed."""
+    todo = plan(job, source, copy)
+    accepted = sorted(job.accepted(source) & {obstacles.FREEZE, obstacles.FULL, obstacles.LEFT_BEHIND})
+    changed, term = bool(todo), source.record.term or 1
+    if todo or accepted != source.record.accepted:
+        for side, other in ((source, copy), (copy, source)):
+            side.note(term=term, writable=side is source, peer=other.name, partner=other.identifier, accepted=accepted)
+            stream.prepare_role(side)
+    changed |= shared_objects.carry_over(source, copy, [], job.own_roles)
+    finished = [name for name in source.databases() if name in todo or name not in copy.record.copied]
+    for database in source.databases():
+        if database in todo:
+            _begin(job, source, copy, database)
+        found = stream.subscription(copy, database)
+        if copy is job.own and found and found.conninfo != stream.address_of(source, database):
+            copy.ask(f"ALTER SUBSCRIPTION {ROLE} CONNECTION %s", stream.address_of(source, database), database=database)
+            changed = True
+        if database in finished:
+            _wait_copied(job, source, copy, database)
+    changed |= shared_objects.carry_over(source, copy, source.databases(), job.own_roles)
+    return changed or bool(finished), finished

@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From example_patroni on Debian 12 to example_minimal on Debian 13 by logical replication, under load."""
+
+from __future__ import annotations
+
+from ansible_collections.pgha.cluster.tests.support.operations import moves
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+
+EXAMPLE = Example("patroni", "jmovepa", "10.216")
+SECOND = Example("minimal", "jmovepb", "10.217", release="trixie")
+ROUND_TRIP_SECONDS = moves.ROUND_TRIP_SECONDS
+
+
+def test_it_follows(sites):
+    moves.must_start(sites)
+    moves.must_follow(sites)
+
+
+def test_it_takes_over(sites):
+    moves.must_promote(sites, "from Patroni", pgha_accept="unprotected")
+    moves.must_be_copy(sites.standby)
+    moves.must_end(sites.application, sites.primary, sites.standby)
+    sites.application.must_be_intact()
