@@ -217,6 +217,10 @@ bench-busy: venv programs ## Measure outage and time to redundancy under the app
 bench-sites: venv programs ## Measure the write outage of a move between two sites by database size, beside a switchover (STACK= RELEASE=)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.sites
 
+.PHONY: bench-move
+bench-move: venv programs ## Measure the write outage of a logical move by database size, beside a switchover
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.move
+
 .PHONY: bench-compare
 bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.compare $(STACKS)

@@ -65,7 +65,18 @@ def test_links_playbooks_and_make_targets_exist() -> None:
 
 
 def test_variables_in_the_manual_exist() -> None:
-    groups_and_roles = {"database", "vote", "proxy", "secrets", "replication", "rewind", "monitor", "drill", "verifier"}
+    groups_and_roles = {
+        "database",
+        "vote",
+        "proxy",
+        "secrets",
+        "replication",
+        "rewind",
+        "monitor",
+        "drill",
+        "verifier",
+        "move",
+    }
     series = {*metrics.GAUGES, metrics.FRESH[0], metrics.EVENTS[0]}
     unknown = [
         f"{house.name_of(page)}: pgha_{name}"

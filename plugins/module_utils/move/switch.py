@@ -219,7 +219,7 @@ def switch(job: Job, source: Side, copy: Side, circumstances: str) -> float:
         decided = True
         copy.note(term=term + 1, writable=True)
         _wait_for_standbys(copy)
-        return settle(copy, source) - stopped
+        return settle(source=copy, copy=source) - stopped
     except PghaError as failed:
         writable = ""
         # A session that has timed out is unusable.

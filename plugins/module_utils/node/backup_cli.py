@@ -83,7 +83,7 @@ def _recover(
 
 def _stop(_number: int, _frame: object) -> None:
     """Leave through the handlers that remove a copy."""
-    sys.exit("pgha-backup was stopped.")
+    raise SystemExit("pgha-backup was stopped.")
 
 
 def _run(

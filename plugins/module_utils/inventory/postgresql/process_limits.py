@@ -24,7 +24,7 @@ def _value(name: str, written: Any) -> int | None:
     unlimited = spellings.keyword(written) in (UNLIMITED, "infinity")
     if name == "open_files":
         number = OPEN_FILES[-1] if unlimited else spellings.integer(written)
-        if type(number) is not int or number not in OPEN_FILES:
+        if not isinstance(number, int) or number not in OPEN_FILES:
             raise PghaError(
                 f"postgresql_limits: open_files: {written!r} is not a number from {OPEN_FILES[0]} to {OPEN_FILES[-1]}"
             )

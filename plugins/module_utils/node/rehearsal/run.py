@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError, one_line
-from ...common.runner import Runner, as_user, run
+from ...common.runner import Runner, as_user
+from ...common.runner import run as run_command
 from ...common.system import hardware
 from ...common.system.identity import acting_as
 from ...common.system.users import OWNER
@@ -70,7 +71,9 @@ def _stamps(*paths: Path | str) -> list[int]:
 class Rehearsal:
     """The rehearsals of one node."""
 
-    def __init__(self, config: NodeConfig, runner: Runner = run, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self, config: NodeConfig, runner: Runner = run_command, clock: Callable[[], float] = time.monotonic
+    ) -> None:
         self._config, self._runner, self._clock = config, runner, clock
         self._link = Link(lambda: open_session({**logins.local_parameters(config), "options": QUIET}), QUERY_SECONDS)
         self.close = self._link.close
