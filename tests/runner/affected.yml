@@ -79,6 +79,8 @@
   run: ["journey-sites*", journey-migration]
 - paths: ["*/move/*", plugins/module_utils/model/move.py, plugins/modules/_move.py, "*/move.yml", "*_move.yml", "*_move_step.yml", playbooks/promote_cluster.yml]
   run: ["journey-move*"]
+- paths: [playbooks/tasks/pooler_logins.yml, "*/pause_expiry.py"]
+  run: [journey-major_upgrade, journey-ordinary_days]
 - paths: ["*etcd*", "*/arbitration.py", "*/claims.py", inventories/*_cloud/*]
   run: [journey-cloud, journey-etcd_faults, journey-patroni_etcd]
 - paths: ["*drbd*", plugins/module_utils/storage/*, plugins/modules/cluster_split_brain_*, "*/cluster_verify_*"]

@@ -5,10 +5,23 @@
 
 from __future__ import annotations
 
+import contextlib
+
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sql import quoted
 from ansible_collections.pgha.cluster.plugins.module_utils.model.move import MoveView
-from ansible_collections.pgha.cluster.plugins.module_utils.move import view
-from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with, refusal
+from ansible_collections.pgha.cluster.plugins.module_utils.move import (
+    contents,
+    definitions,
+    end,
+    follow,
+    gate,
+    obstacles,
+    run,
+    shared_objects,
+    view,
+)
+from ansible_collections.pgha.cluster.tests.support.local.moves import HEALTHY, error_of, pair_with, refusal
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ODD = 'a "b"; %s \'c'
@@ -86,7 +99,7 @@ def test_every_obstacle_of_every_database_is_named_and_nothing_is_changed():
 @pytest.fixture(name="pair", scope="module")
 def following():
     with pair_with(*SCHEMA) as pair:
-        pair.old.must("createdb", "--template=template0", "--encoding=LATIN1", "--locale=C", ODD)
+        pair.old.sql(f"CREATE DATABASE {quoted(ODD)} TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'")
         pair.old.sql("CREATE TABLE words AS SELECT 'é' AS word", database=ODD)
         pair.new.sql("CREATE DATABASE shop")
         assert pair.follow(*ACCEPT, check=True)["changed"] and "app" not in pair.new.sql("TABLE pg_user")
@@ -100,6 +113,38 @@ def test_roles_settings_and_rows_arrive_and_a_second_run_changes_nothing(pair):
     assert not pair.follow()["changed"] and not pair.follow(check=True)["changed"]
     assert pair.compare()
     wait_until(lambda: view_of(pair).streaming, 30, "the status shows it")
+
+
+@contextlib.contextmanager
+def sides_of(pair):
+    move = pair.move()
+    with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
+        yield source, copy
+
+
+def test_each_comparison_finds_the_sides_equal_and_shows_its_progress(pair):
+    said = []
+    with sides_of(pair) as (source, copy):
+        assert not [*contents.differences(source, copy, "shop", said.append)] and "table 1 of" in said[0]
+        assert not [*definitions.differences(source, copy, "shop"), *follow.defects(source, copy, "shop")]
+        assert not shared_objects.steps(source, copy, ["shop", ODD], ())
+        assert {obstacle.risk for obstacle in obstacles.of_contents(source)} == {obstacles.LEFT_BEHIND}
+
+
+def test_a_table_that_stays_in_use_is_given_up_by_name(pair, monkeypatch):
+    monkeypatch.setattr(gate, "LOCK_MILLISECONDS", (10, 10))
+    with sides_of(pair) as (source, _copy), source.connect("shop") as holder:
+        holder.run("BEGIN; UPDATE public.balance SET id = 1")
+        said = refusal(gate.lock, source.session("shop"), "public.balance", "SHARE")
+        assert "public.balance could not be locked: pgha_move (PID" in said
+        assert not error_of(pair.old, "SET lock_timeout = 100; DELETE FROM balance WHERE false")
+
+
+def test_a_problem_in_the_status_of_the_copy_is_an_obstacle():
+    findings = [{"code": "x", "severity": level, "message": level} for level in ("warning", "problem")]
+    assert [one.text for one in run.weaknesses({**HEALTHY, "findings": findings})] == [
+        "the status of new says: problem"
+    ]
 
 
 def test_the_copy_takes_no_write_and_clients_pass_it_by(pair):
@@ -160,6 +205,9 @@ def test_the_promotion_completes_what_is_not_replicated(pair):
 
 
 def test_the_end_leaves_nothing_but_a_closed_copy(pair):
+    with sides_of(pair) as (old, _new):
+        end.clean(old, print)
+    # That was the first half of an interrupted run.
     pair.move().end()
     assert "not currently accepting connections" in error_of(pair.old, "SELECT")
     assert not error_of(pair.new, "CREATE TABLE further (n int); UPDATE child SET b = 6")
