@@ -44,15 +44,31 @@
     __pgha_move_state: absent
     __pgha_move_confirmed: true
 
-- name: Remove the files of the move
+- name: Remove the rest from the nodes
   hosts: pgha_database
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/move.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Remove them
+    - name: Skip a node that is unreachable
+      ansible.builtin.meta: end_host
+      when: ansible_facts['distribution'] is not defined
+
+    - name: Drop the slots that a switchover has left on a standby
+      pgha.cluster._pg_objects:
+        port: "{{ postgresql_port }}"
+        steps:
+          - name: the slots of the move
+            sql: "SELECT pg_drop_replication_slot(slot_name) {{ __pgha_left }}"
+            unless: "SELECT count(*) = 0 {{ __pgha_left }}"
+      become: true
+      become_user: postgres
+      vars:
+        __pgha_left: FROM pg_replication_slots AS s WHERE slot_name ~ '^pghamove_' AND NOT to_jsonb(s) @> jsonb_build_object('synced', true)
+      when: hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].postgres.role == 'standby'
+
+    - name: Remove the files
       ansible.builtin.file:
         path: "{{ item }}"
         state: absent
       loop: ["{{ __pgha_move_ca_file }}", /var/run/postgresql/pgha-move.lock, /var/run/postgresql/pgha-move.follower]
-      when: ansible_facts['distribution'] is defined

@@ -39,7 +39,12 @@ def test_it_follows_and_takes_over(sites):
     server.must("systemctl restart postgresql@15-main")
     moves.must_follow(sites)
     server.must("systemctl restart postgresql@15-main")
+    new, confirmed = sites.standby, {"pgha_confirm": sites.standby.cluster_name}
+    assert "will refuse connections" in new.playbooks.must("end_move", "--check", **confirmed).output
     moves.must_promote(sites, "from a plain server", pgha_accept="unprotected")
+    back = new.playbooks.must("promote_cluster", "--check", pgha_target=server.address, **confirmed)
+    assert f"{server.address} takes over the writes" in back.output
+    assert "end_move.yml first" in _errors(new.playbooks.run("remove_cluster", **confirmed))
     server.must("systemctl restart postgresql@15-main")
     write = "BEGIN READ WRITE; DELETE FROM orders; COMMIT"
     assert "read-only copy" in server.ssh(f"cd / && runuser -u postgres -- psql {SHOP} -c '{write}'").stderr

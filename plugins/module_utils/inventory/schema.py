@@ -697,7 +697,7 @@ _RUN = {
             "ddl_freeze": "DDL fails on both sides of a logical move, until it ends.",
             "replica_identity_full": "A logical move sets REPLICA IDENTITY FULL on the tables without a key.",
             "left_behind": "A logical move goes ahead without what it has listed as not carried over exactly.",
-            "copy_again": "The copy in a logical move is erased and made anew, where it has a gap or differs.",
+            "copy_again": "The copy in a logical move is erased and made again, where it has a gap or differs.",
             "unprotected": "A logical copy is promoted although it is not redundant, backed up and healthy.",
         },
         playbooks=(

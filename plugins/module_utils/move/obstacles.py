@@ -110,7 +110,7 @@ IN_CLUSTER = (
     (
         f"""SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
         AND slot_name !~ '^({SLOT_PREFIX}|pg_[0-9]+_sync_)'""",
-        "the client of the logical replication slot {} would have to start anew",
+        "the client of the logical replication slot {} would have to start again",
         LEFT_BEHIND,
     ),
     (

@@ -132,7 +132,7 @@ class Side:
             self.release(database)
 
     def open(self, *, exclusive: bool = True) -> None:
-        """Connect anew. The lock keeps a run from the other side's inventory out, and outlasts a commit in flight."""
+        """Reconnect. The lock keeps a run from the other side's inventory out, and outlasts a commit in flight."""
         self.close()
         try:
             [(self.identifier, self.version, standby)] = self.ask(IDENTITY)
@@ -178,7 +178,7 @@ def publisher_first(own: Side, peer: Side, *, starts_as_copy: bool) -> tuple[Sid
     for side, other in ((own, peer), (peer, own)):
         if records[side].term and records[side].partner != other.identifier:
             raise PghaError(
-                f"{side.name} is in a move with another cluster than {other.name}, or {other.name} was created anew.",
+                f"{side.name} is in a move with another cluster than {other.name}, or {other.name} was recreated.",
                 next_step=f"run end_move.yml. {UNCHANGED}",
             )
     if own.identifier == peer.identifier and own.ask("SELECT pg_postmaster_start_time()") == peer.ask(
