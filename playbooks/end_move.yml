@@ -54,6 +54,12 @@
       ansible.builtin.meta: end_host
       when: ansible_facts['distribution'] is not defined
 
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
     - name: Drop the slots that a switchover has left on a standby
       pgha.cluster._pg_objects:
         port: "{{ postgresql_port }}"

@@ -131,8 +131,14 @@
         state: switched
 
     - name: Let the pooled clients in
-      when: __pgha_upgrade_role == 'primary'
+      when: __pgha_upgrade_role == 'primary' and (__pgha_pauses or pgha_config.proxies.pgbouncer | length > 0)
       block:
+        - name: Load the PostgreSQL paths of this platform
+          ansible.builtin.include_role:
+            name: pgha.cluster.postgresql
+            tasks_from: platform
+            public: true
+
         # pg_upgrade does not carry the function over.
         - name: Let PgBouncer look up passwords
           ansible.builtin.import_tasks: tasks/pooler_logins.yml
