@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.users import add_sudo_user
 
 EXAMPLE = Example("patroni", "jmovepa", "10.216")
 SECOND = Example("minimal", "jmovepb", "10.217", release="trixie")
@@ -14,6 +15,8 @@ ROUND_TRIP_SECONDS = moves.ROUND_TRIP_SECONDS
 
 
 def test_it_follows(sites):
+    for node in sites.standby.servers():
+        add_sudo_user(node)
     moves.must_start(sites)
     moves.must_follow(sites)
 

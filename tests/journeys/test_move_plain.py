@@ -9,6 +9,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.operations.sites import entry_of
 from ansible_collections.pgha.cluster.tests.support.servers import plain_source
 from ansible_collections.pgha.cluster.tests.support.servers.examples import SHOP, Example
+from ansible_collections.pgha.cluster.tests.support.servers.users import add_sudo_user
 
 EXAMPLE = Example("minimal", "jmoveoa", "10.218")
 SECOND = Example("minimal", "jmoveob", "10.219", release="trixie")
@@ -21,6 +22,8 @@ def _errors(result):
 
 def test_an_unprepared_source_is_refused(sites):
     old, new, application = sites.primary, sites.standby, sites.application
+    for node in new.servers():
+        add_sudo_user(node)
     server = plain_source.install(application, (old.prefix, new.prefix))
     old.must_sql(server, f"CREATE DATABASE {moves.ARCHIVE} OWNER {SHOP}")
     application.hosts = f"{server.address},{entry_of(new)}"
