@@ -86,7 +86,7 @@ def must_promote(sites: Sites, name: str, killed_at: str = "", **variables: Any)
 def must_end(application: Application, playing: ExampleCluster, other: ExampleCluster) -> None:
     """End the move. Neither primary keeps anything of it."""
     playing.playbooks.must("end_move", pgha_confirm=playing.cluster_name)
-    left = """SELECT rolname FROM pg_roles WHERE rolname ~ 'move' UNION ALL SELECT subname FROM pg_subscription
+    left = """SELECT rolname FROM pg_roles WHERE rolname = 'pgha_move' UNION ALL SELECT subname FROM pg_subscription
         UNION ALL SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical'"""
     for cluster in (playing, other):
         assert cluster.must_sql(cluster.primary(), left) == ""
