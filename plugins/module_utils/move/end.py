@@ -11,8 +11,8 @@ from __future__ import annotations
 from ..common.text.sql import quoted
 from ..model.move import ROLE
 from . import gate, stream
-from .follow import UNFINISHED
-from .side import LONG_SECONDS, Say, Side
+from .follow import UNFINISHED, drop_database
+from .side import Say, Side
 
 
 def _retire(side: Side, database: str, say: Say) -> None:
@@ -37,7 +37,7 @@ def clean(side: Side, say: Say) -> None:
         else:
             _retire(side, database, say)
         stream.drop_slots(side, database, record.partner)
-    side.ask(f"DROP DATABASE IF EXISTS {UNFINISHED} WITH (FORCE)", seconds=LONG_SECONDS)
+    drop_database(side, UNFINISHED)
 
 
 def drop_role(side: Side) -> None:

@@ -65,7 +65,8 @@ def _program(job: Job, name: str, login: Mapping[str, object], database: str, *w
         raise PghaError(f"{name} has failed on the schema.", said=done.stderr)
 
 
-def _drop(side: Side, database: str) -> None:
+def drop_database(side: Side, database: str) -> None:
+    """Drop it if it exists, and end its sessions."""
     side.release(database)
     if side.ask("SELECT FROM pg_database WHERE datname = %s AND datistemplate", database):
         side.ask(f"ALTER DATABASE {quoted(database)} IS_TEMPLATE false")
@@ -74,7 +75,7 @@ def _drop(side: Side, database: str) -> None:
 
 def _create(job: Job, source: Side, copy: Side, database: str) -> None:
     job.say(f"{database}: copying the schema")
-    _drop(copy, UNFINISHED)
+    drop_database(copy, UNFINISHED)
     [properties] = source.column(shared_objects.NEW_DATABASE, database)
     copy.ask(f"CREATE DATABASE {UNFINISHED} {properties}", seconds=LONG_SECONDS)
     with tempfile.NamedTemporaryFile() as dump:
@@ -83,7 +84,7 @@ def _create(job: Job, source: Side, copy: Side, database: str) -> None:
         _program(job, "pg_restore", copy.login, UNFINISHED, "--exit-on-error", dump.name)
     gate.set_closed(copy, UNFINISHED, closed=True)
     copy.release(UNFINISHED)
-    _drop(copy, database)
+    drop_database(copy, database)
     copy.ask(f"ALTER DATABASE {UNFINISHED} RENAME TO {quoted(database)}")
 
 

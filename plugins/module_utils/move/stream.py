@@ -37,7 +37,7 @@ ROLE_SETTINGS = {
 }
 """For the WAL senders and apply workers, which take no options."""
 SUBSCRIPTION = f"""
-SELECT s.oid, subenabled, subconninfo, (SELECT count(pid) FROM pg_stat_subscription WHERE subid = s.oid),
+SELECT s.oid, subenabled, subconninfo,
     (SELECT extract(epoch FROM now() - last_msg_send_time)::float8 FROM pg_stat_subscription
      WHERE subid = s.oid AND relid IS NULL AND received_lsn IS NOT NULL LIMIT 1),
     (SELECT apply_error_count + sync_error_count FROM pg_stat_subscription_stats WHERE subid = s.oid)
@@ -62,7 +62,6 @@ class Subscription(NamedTuple):
     oid: int
     enabled: bool
     conninfo: str
-    workers: int
     behind: float | None
     errors: int
 

@@ -191,14 +191,14 @@ def reopen(side: Side) -> None:
 
 def _prepare(job: Job, source: Side, copy: Side) -> None:
     """Do beforehand what may take long, or fail."""
-    for database in source.databases():
+    databases = source.databases()
+    for database in databases:
         job.say(f"{database}: preparing the way back")
         stream.subscribe(copy, source, database, copy_data=False)
     for _round in range(CATCH_UP_ROUNDS):
-        shared_objects.carry_over(source, copy, source.databases(), job.own_roles)
-        if (
-            lag := sum(stream.catch_up(source, copy, name, job.say) for name in source.databases())
-        ) < CAUGHT_UP_SECONDS * len(source.databases()):
+        shared_objects.carry_over(source, copy, databases, job.own_roles)
+        lag = sum(stream.catch_up(source, copy, name, job.say) for name in databases)
+        if lag < CAUGHT_UP_SECONDS * len(databases):
             return
     raise PghaError(f"{copy.name} stays {lag:.1f} s behind.", next_step="run this again when there are fewer writes")
 
