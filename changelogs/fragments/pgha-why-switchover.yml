@@ -5,3 +5,4 @@ minor_changes:
 bugfixes:
   - switchover - a primary that is paused or in maintenance mode is refused before PgBouncer is paused.
   - switchover - naming one of two primaries as the target is refused, and no longer reported as done.
+  - switchover - on ``pacemaker`` the primary waits for a standby that lags after its checkpoint, and no longer gives up at once.

@@ -39,6 +39,8 @@ from .store import Store
 OWNER = "postgres"
 START_SECONDS = 60.0
 """How long each side waits for the other to start."""
+CATCH_UP_SECONDS, PAUSED_CATCH_UP_SECONDS = 30.0, 3.0
+"""How long the primary waits for a lagging standby: while its clients work, and once PgBouncer holds them."""
 FINAL_WAL_SECONDS = 10.0
 """How long the standby waits for the final WAL after streaming has ended. It never promotes later than that."""
 RELEASE_SECONDS = 3.0
@@ -143,7 +145,7 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
     with _sessions(options) as (local, peer):
         old_primary = OldPrimary(local, peer, options.standby, options.mode, options.data_directory)
         clock = PhaseTimer()
-        old_primary.check()
+        old_primary.check(CATCH_UP_SECONDS)
         old_primary.checkpoint(options.timeout)
         clock.end_phase("checkpoint")
         wait_until(old_primary.standby_is_ready, time.monotonic() + START_SECONDS, f"{options.standby} is ready", 0.1)
@@ -151,6 +153,7 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
         window.open(options.maintenance_seconds)
         try:
             old_primary.checkpoint(options.timeout)
+            old_primary.check(CATCH_UP_SECONDS)
             if ends - time.monotonic() < RESERVE_SECONDS:
                 raise PghaError(
                     "Nothing was stopped: the preparation used up most of the maintenance window.",
@@ -158,7 +161,7 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
                 )
             held = interfaces(run, options.addresses)
             options.poolers.pause()
-            old_primary.check()
+            old_primary.check(PAUSED_CATCH_UP_SECONDS)
             clock.end_phase("rest")
             _hand_over(options, old_primary, clock, run, held=held, ends=ends)
         except PghaError:

@@ -34,6 +34,7 @@ MAX_FLUSH_LAG_BYTES = 16 * 1024 * 1024
 """If the standby lags by more than one WAL segment, catching up would dominate the write outage."""
 MAX_REPLAY_LAG_BYTES = 4 * MAX_FLUSH_LAG_BYTES
 """A standby with more unreplayed WAL than this accepts writes only seconds after its promotion."""
+LAG_POLL_SECONDS = 0.05
 
 ARCHIVER_SECONDS = 20.0
 """For the old primary's archiver. The candidate is promoted meanwhile, and waits 30 seconds for this shutdown."""
@@ -93,13 +94,23 @@ class OldPrimary:
     data_directory: Path
     _shutdown: Shutdown | None = field(default=None, init=False)
 
-    def check(self) -> None:
-        """Check again that the standby can be promoted."""
-        blocker = stop_blocker(self.local.ask(STANDBY_STATE, (self.standby,))[0], self.standby, self.mode)
-        if blocker:
-            raise PghaError(
-                f"Nothing was stopped: {blocker}.", next_step="run the status playbook, then the switchover again"
-            )
+    def check(self, seconds: float = 0.0) -> None:
+        """Check again that the standby can be promoted.
+
+        :param seconds: how long to wait for one that only lags. Each checkpoint is followed by a burst of full-page
+            writes, and a switchover runs two.
+        """
+        deadline = time.monotonic() + seconds
+        while True:
+            row = self.local.ask(STANDBY_STATE, (self.standby,))[0]
+            if not (blocker := stop_blocker(row, self.standby, self.mode)):
+                return
+            only_lags = not stop_blocker((*row[:3], 0, 0), self.standby, self.mode)
+            if not only_lags or time.monotonic() >= deadline:
+                raise PghaError(
+                    f"Nothing was stopped: {blocker}.", next_step="run the status playbook, then the switchover again"
+                )
+            time.sleep(LAG_POLL_SECONDS)
 
     def checkpoint(self, seconds: float) -> None:
         """Run a checkpoint while clients are still connected, so that the shutdown checkpoint is short."""

@@ -144,10 +144,11 @@ def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
-def test_a_primary_that_fails_the_final_check_does_not_stop(
+def test_a_primary_waits_out_bursts_of_wal_and_does_not_stop_if_the_final_check_fails(
     options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
+    burst = (False, "streaming", "sync", 51130144, 0)
+    rows = iter([*[burst, STANDBY_STATE] * 2, burst, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     connect(monkeypatch, local, Session({}))
     monkeypatch.setattr("os.kill", lambda *_given: pytest.fail("the primary was stopped"))
@@ -207,7 +208,7 @@ def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(
     options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
-    rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
+    rows = iter([STANDBY_STATE, STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     connect(monkeypatch, local, Session({}))
     with pytest.raises(PghaError, match="not a synchronous standby"):

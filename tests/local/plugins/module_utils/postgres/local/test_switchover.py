@@ -147,6 +147,13 @@ def test_a_primary_whose_standby_has_disconnected_does_not_stop() -> None:
         OldPrimary(local, FakeSession((True,)), "n2", "sync", Path("/data")).check()
 
 
+def test_a_standby_that_does_not_catch_up_blocks_after_the_wait() -> None:
+    local = FakeSession((False, "streaming", "sync", 2**25, 0))
+    with pytest.raises(PghaError, match="Nothing was stopped: n2 is 33554432 bytes behind"):
+        OldPrimary(local, FakeSession((True,)), "n2", "sync", Path("/data")).check(0.5)
+    assert len(local.asked) > 1
+
+
 @pytest.mark.parametrize("segments", [1, 2])
 def test_the_shutdown_checkpoint_is_found_among_zero_filled_segments(segments: int) -> None:
     """Unless it is given a segment, pg_waldump takes the segment size from any file in the directory."""
