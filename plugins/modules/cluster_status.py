@@ -167,14 +167,21 @@ report:
           type: int
     standby_cluster:
       description:
-        - Null unless the cluster follows a source. Then C(source) is its name, and C(nodes) has the C(phase),
-          C(upstream), C(streaming), C(lag_bytes), C(lag_seconds) and C(apply_delay_seconds) of each node.
-        - Its C(state) is V(ok) or V(degraded), the lag of a node is that behind the source, and C(redundant) says
-          that more than one node streams.
+        - Null unless the cluster follows a source.
+        - Then C(state) is V(ok) or V(degraded), lag is that behind the source, and C(redundant) says that more than
+          one node streams.
       type: dict
       version_added: 0.3.0
+      contains:
+        source:
+          description: The name of the source.
+          type: str
+        nodes:
+          description: The C(phase), C(upstream), C(streaming), C(lag_bytes), C(lag_seconds) and
+            C(apply_delay_seconds) of each node.
+          type: dict
     failures:
-      description: Failed resource actions that Pacemaker still lists. They do not affect C(state).
+      description: Failed resource actions that Pacemaker still lists. Only a finding affects C(state).
       type: list
       elements: str
     restart_pending:

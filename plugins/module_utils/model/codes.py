@@ -146,6 +146,7 @@ class Code(enum.Enum):
 
     MAINTENANCE_MODE = (Topic.MANAGER, _PROBLEM, "The cluster is in maintenance mode, so automatic failover is off.")
     SWITCHOVER_IN_PROGRESS = (Topic.MANAGER, _PROBLEM, "A switchover is in progress or was interrupted.")
+    UPGRADE_INCOMPLETE = (Topic.MANAGER, _PROBLEM, "upgrade.yml is in progress or was interrupted.")
     ETCD_NOT_SERVING = (Topic.MANAGER, _PROBLEM, "A member of etcd is down, unreachable or without quorum.")
     ETCD_CANNOT_DECIDE = (
         Topic.MANAGER,
@@ -209,6 +210,7 @@ class Code(enum.Enum):
     SHARED_DISK_MOUNTED_TWICE = (Topic.STORAGE, _CRITICAL, "The shared disk is mounted on more than one node.")
     DISK_OWNER_MISMATCH = (Topic.STORAGE, _PROBLEM, "The service's user has different IDs on the nodes.")
     RESOURCE_START_FAILED = (Topic.STORAGE, _PROBLEM, "A failed start keeps the passive node from taking over.")
+    RESOURCE_FAILED = (Topic.STORAGE, _PROBLEM, "The service has failed on the passive node in the last minutes.")
 
     NODE_LOST_UNFENCED = (Topic.FENCING, _PROBLEM, "A node is out of contact and not confirmed to be off.")
     NODE_OFF_OR_SUSPENDED = (Topic.FENCING, _PROBLEM, "A fence device cannot tell whether a VM is off or suspended.")

@@ -71,17 +71,24 @@ def _shared(cluster: ClusterState) -> Iterator[Finding]:
         )
 
 
-def _failed_starts(node: NodeState, cib: Cib) -> Iterator[Finding]:
-    """A failed start bans a node for several minutes, and nothing that runs there shows it."""
-    for failure in cib.failures:
-        if (failure.node, failure.task) == (node.name, "start") and failure.resource in TAKEOVER_RESOURCES:
-            why = f" ({failure.reason})" if failure.reason else ""
-            yield Finding(
-                Code.RESOURCE_START_FAILED,
-                f"{node.name} cannot take over: {failure.resource} could not be started there{why}, and Pacemaker "
-                "retries only after the failure timeout",
-                f"fix the cause, then on {node.name}: crm_resource --cleanup --node {node.name}",
+def _failures(node: NodeState, cib: Cib) -> Iterator[Finding]:
+    """A failure can ban a node for several minutes, and nothing that runs there shows it."""
+    name = node.name
+    cleanup = f"fix the cause, then on {name}: crm_resource --cleanup --node {name}"
+    for failure in (one for one in cib.failures if one.node == name and one.resource in TAKEOVER_RESOURCES):
+        why = f" ({failure.reason})" if failure.reason else ""
+        if failure.task == "start":
+            message = (
+                f"{name} cannot take over: {failure.resource} could not be started there{why}, and Pacemaker "
+                "retries only after the failure timeout"
             )
+            yield Finding(Code.RESOURCE_START_FAILED, message, cleanup)
+        else:
+            message = (
+                f"{failure.resource} has failed on {name}{why}: until the failure timeout, Pacemaker may not move "
+                "the service there"
+            )
+            yield Finding(Code.RESOURCE_FAILED, message, cleanup)
 
 
 def _owner_mismatch(active: NodeState, node: NodeState, service: str) -> Iterator[Finding]:
@@ -207,7 +214,7 @@ def findings(cluster: ClusterState, cib: Cib, own_cibs: Mapping[str, Cib]) -> It
     yield from _shared(cluster)
     for node in cluster.nodes:
         if node.disk and not node.is_primary:
-            yield from _failed_starts(node, own_cibs[node.name])
+            yield from _failures(node, own_cibs[node.name])
     if active := cluster.primary:
         for node in cluster.nodes:
             yield from _owner_mismatch(active, node, "application" if active.service.unit else "postgresql")

@@ -15,13 +15,14 @@ from ..model.codes import Code, Topic
 from ..model.findings import Finding
 
 
-def upgrade(cluster: ClusterState) -> list[Finding]:
-    """Report the pause of a major upgrade. Resumed by hand, the cluster manager would run the wrong version."""
-    if not (cluster.manager.maintenance and any(node.upgrading for node in cluster.nodes)):
-        return []
-    message = "a major upgrade is in progress or was interrupted: the cluster is in maintenance mode"
-    action = f"if it has ended, run it again before any other step: {cluster.config.play('upgrade')}"
-    return [Finding(Code.MAINTENANCE_MODE, message, action)]
+def upgrade(cluster: ClusterState) -> Iterator[Finding]:
+    """Report a major upgrade that has not ended on every node."""
+    if names := [node.name for node in cluster.nodes if node.upgrading]:
+        yield Finding(
+            Code.UPGRADE_INCOMPLETE,
+            f"a major upgrade is in progress or was interrupted on {', '.join(names)}",
+            f"if it has ended, run it again before any other step: {cluster.config.play('upgrade')}",
+        )
 
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
@@ -32,7 +33,9 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             f"a switchover is in progress or was interrupted: the cluster is in maintenance mode until {until}",
             "check again after that",
         )
-    elif cluster.manager.maintenance and not upgrade(cluster):
+    elif cluster.manager.maintenance:
         message = "the cluster is in maintenance mode: monitoring and automatic failover are off"
-        yield Finding(Code.MAINTENANCE_MODE, message, cluster.advice.resume)
+        # Resumed by hand during an upgrade, the cluster manager would run the wrong version.
+        upgrading = any(node.upgrading for node in cluster.nodes)
+        yield Finding(Code.MAINTENANCE_MODE, message, "" if upgrading else cluster.advice.resume)
     yield from cluster.stack_findings_on(Topic.MANAGER)

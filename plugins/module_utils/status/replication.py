@@ -77,7 +77,10 @@ def _candidates(cluster: ClusterState) -> list[str]:
 def is_redundant(cluster: ClusterState, primary: NodeState) -> bool:
     """Return whether one of them could take over. Another finding says why it could not."""
     obstacles = {node.name: node.vitals.obstacles for node in cluster.nodes}
-    return bool(able(_candidates(cluster), primary.name, obstacles)) and not cannot_be_fenced(cluster, primary)
+    # A standby that streams has been started since its failure. On a passive node nothing has been tried.
+    failed = {node.name for node in cluster.nodes if node.member.failures and not cluster.capabilities.streaming}
+    candidates = [name for name in _candidates(cluster) if name not in failed]
+    return bool(able(candidates, primary.name, obstacles)) and not cannot_be_fenced(cluster, primary)
 
 
 def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:

@@ -51,6 +51,16 @@ class _Member:
     def in_service(self) -> bool:
         return self.online and not self.has("standby") and not self.has("maintenance")
 
+    def failures_of(self, resource: str) -> float:
+        """Return a resource's fail count, which is infinite after a failed start."""
+        counts = (value for name, value in self.attributes.items() if name.startswith(f"fail-count-{resource}#"))
+        return sum(map(float, counts))
+
+    def is_banned_for(self, primitive: ET.Element) -> bool:
+        """Return whether failures keep a resource away from this node."""
+        threshold = parse.nvpairs(primitive, "meta_attributes").get("migration-threshold", "INFINITY")
+        return self.failures_of(primitive.get("id", "")) >= float(threshold) > 0
+
     def runs(self, *resources: str) -> bool:
         """Return whether the last operation on one of them was a successful start, or a probe that found it running."""
         last = {f"{name}_last_0" for name in resources}
@@ -85,6 +95,8 @@ def _could_take_over(member: _Member, cib: ET.Element, config: NodeConfig) -> bo
         complete = attributes.get(DATA_STATUS) in ((ASYNC,) if config.mode == "async" else (SYNC, QUORUM))
         promotable = CURRENT in attributes and attributes.get(SCORE) != NEVER
         return complete and attributes.get(STATUS, "").startswith("HS:") and promotable
+    if any(map(member.is_banned_for, cib.iterfind("configuration/resources/group[@id='service']/primitive"))):
+        return False
     if cib.find("configuration/resources/clone[@id='disk-clone']") is None:
         return True
     constraints = cib.iterfind("configuration/constraints/rsc_location")
@@ -138,7 +150,7 @@ def situation_of(
     if own is None or not view.running or not config.streaming or "pgha-leaving" in own.attributes:
         return Situation()
     # Until a start has failed, the resource agent may find that the data can stream as it is.
-    failed = any(name.startswith("fail-count-postgresql") and value != "0" for name, value in own.attributes.items())
+    failed = own.failures_of("postgresql") > 0
     if not resuming and not (locked and failed and own.attributes.get(READY) == "ready"):
         return Situation()
     if view.primary in ("", config.name) or own.state.get("join") != "member":

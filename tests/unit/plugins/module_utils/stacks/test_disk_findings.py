@@ -110,7 +110,6 @@ def test_a_standalone_disk_gets_the_playbook_that_can_reconnect_it(
     [
         ("none", {}, True),
         ("none", {"node": "n2"}, False),
-        ("none", {"task": "monitor"}, False),
         ("none", {"resource": "fence-n2"}, False),
         # It is running now.
         ("primary", {}, False),

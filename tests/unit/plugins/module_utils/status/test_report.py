@@ -13,9 +13,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sizes imp
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
 from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import FenceCheck
 from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, observe, status
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -99,6 +101,23 @@ def test_a_healthy_cluster_has_no_problem() -> None:
     assert "OK" in text
     assert "write VIP 10.0.0.100: n1" in text
     assert "0 B, 0.0 s" in text
+
+
+def test_a_passive_node_on_which_the_service_has_crashed_is_not_ok() -> None:
+    def report(*failures: dict[str, str]) -> Any:
+        view = crm(failures=list(failures))
+        active = replace(primary("n1", [], crm=view), disk=disk("Primary"))
+        passive = replace(stopped("n2", view), disk=disk("Secondary"))
+        answers = [Answer(**one) for one in with_disk_roles([vars(active), vars(passive)])]
+        return status(answers, replace(EXPECTED, stack="drbd", virtual={"write": "10.0.0.100"}))
+
+    crash = {"resource": "postgresql", "task": "asyncmon", "node": "n2", "reason": "Simulated failure"}
+    for well in (report(), report(crash | {"node": "n1"})):
+        assert (well["state"], well["redundant"]) == ("ok", True), well["findings"]
+    found = report(crash)
+    assert (found["state"], found["redundant"]) == ("degraded", False)
+    assert [one["code"] for one in found["findings"]] == ["resource_failed"]
+    assert "crm_resource --cleanup --node n2" in found["next"][0]
 
 
 def test_a_lost_standby_leaves_writes_and_no_redundancy() -> None:
@@ -193,7 +212,13 @@ def test_an_interrupted_upgrade_is_to_be_run_again_and_not_resumed() -> None:
     report = status([primary("n1", crm=view), replace(standby("n2", view), upgrading=True)], EXPECTED)
     assert "upgrade.yml" in report["next"][0]
     assert paused["next"][0] not in report["next"]
-    assert [one["code"] for one in report["findings"]] == ["maintenance_mode"]
+    assert [one["code"] for one in report["findings"]] == ["upgrade_incomplete", "maintenance_mode"]
+
+
+def test_an_unfinished_upgrade_is_reported_after_failover_was_resumed() -> None:
+    report = status([primary("n1"), replace(standby("n2"), upgrading=True)], EXPECTED)
+    assert (report["state"], [one["code"] for one in report["findings"]]) == ("degraded", ["upgrade_incomplete"])
+    assert "upgrade.yml" in report["next"][0]
 
 
 @pytest.mark.parametrize(

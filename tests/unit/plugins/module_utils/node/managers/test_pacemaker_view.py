@@ -57,6 +57,26 @@ def test_a_standby_that_may_not_be_promoted_is_no_candidate(change):
     assert pacemaker_view.view_of(cib(STREAMS | change), N1, NOW).candidates == []
 
 
+@pytest.mark.parametrize(
+    ("counts", "candidates"),
+    [
+        ({"fail-count-postgresql#asyncmon_0": "2"}, ["n2"]),
+        ({"fail-count-postgresql#asyncmon_0": "2", "fail-count-postgresql#monitor_20000": "1"}, []),
+        ({"fail-count-filesystem#start_0": "INFINITY"}, []),
+    ],
+)
+def test_a_passive_node_is_no_candidate_once_it_has_reached_a_migration_threshold(counts, candidates):
+    root = cib(counts)
+    state = root.find("status/node_state[@id='2']")
+    state.remove(state.find("lrm"))
+    group = ET.SubElement(root.find("configuration/resources"), "group", id="service")
+    ET.SubElement(group, "primitive", id="filesystem")
+    meta = ET.SubElement(ET.SubElement(group, "primitive", id="postgresql"), "meta_attributes")
+    ET.SubElement(meta, "nvpair", name="migration-threshold", value="3")
+    view = pacemaker_view.view_of(root, NodeConfig("demo", "n1", "drbd", streaming=False), NOW)
+    assert [name for name in view.candidates if name == "n2"] == candidates
+
+
 def test_a_locked_former_primary_may_rejoin():
     assert situation(cib(READY)) == situation(cib(), locked=False, resuming=True) == Situation(needed=True)
 
