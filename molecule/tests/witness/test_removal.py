@@ -48,7 +48,10 @@ def test_the_last_node_continues_when_the_witness_is_also_permanently_lost(
             wait_until(lambda: "both_servers_lost.md" in str(clients.status()["next"]), 120, "the way out is named")
             last.must("corosync-cmapctl -s quorum.device.votes u32 0 && corosync-quorumtool -e 1")
             confirm_off(clients, last, lost, 120)
-            # It is not promoted by itself: while it had no quorum, the primary could have committed without it.
+            # While it had no quorum, the primary could have committed without it.
+            wait_until(lambda: "failover.yml" in clients.first_steps(), 120, "status leaves it to the operator")
+            run.watch(20)
+            assert last.name not in run.traffic.accepting_since(run.fault_time), "it was promoted by itself"
             clients.playbooks.must("failover", pgha_target=last.name, pgha_accept_loss=last.name)
             run.writes_return(60)
             run.primary_is(last)
