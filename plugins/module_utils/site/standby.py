@@ -22,6 +22,7 @@ from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, output_of, run
 from ..common.system.identity import acting_as
+from ..common.text.sql import quoted
 from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
@@ -251,8 +252,8 @@ class Standby:
         }
         options = (word for name, value in {**settings, **further}.items() for word in ("-c", f"{name}={value}"))
         argv = [*self.as_owner("postgres", "--single", *options), "postgres"]
-        role = config.peer.user.replace('"', '""')
-        comment = f"COMMENT ON ROLE \"{role}\" IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
+        role = quoted(config.peer.user)
+        comment = f"COMMENT ON ROLE {role} IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
         script = comment + subscriptions.SCRIPT * (not state.lossless)
         # After a crash just behind the rollback of a new unlogged table, only PostgreSQL's second recovery succeeds.
         for _attempt in range(2):
