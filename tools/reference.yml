@@ -38,6 +38,7 @@ files:
   /etc/pgha/backup: the configuration and certificate of `pgha-backup` and of pgBackRest's TLS server
   /etc/pgbackrest/conf.d: pgBackRest's configuration, with the repository's credentials
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
+  /etc/pgha/pgsql.json: the settings of `pgha-guard` and the resource agent (`pacemaker`)
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
   /etc/pgha/patroni: Patroni's certificate (`patroni`)
