@@ -199,7 +199,7 @@ soak: venv programs ## Random faults and operations under the application's load
 .PHONY: bench
 bench: venv ## Measure deploy time, write outages idle and under load, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
-	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy bench-playbooks $(if $(filter pacemaker,$(STACK)),bench-resource-agent))
+	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) STACK=$(STACK) bench-busy bench-playbooks $(if $(filter pacemaker,$(STACK)),bench-resource-agent))
 
 .PHONY: bench-resource-agent
 bench-resource-agent: venv ## Measure the write outages and the idle cost of the stacks pacemaker and vote, beside release 0.3.0 (NODES="2 3 vote" RELEASE=)
@@ -210,8 +210,8 @@ bench-playbooks: venv ## Measure deploys and a restore, beside release 0.3.0 (ST
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.playbooks
 
 .PHONY: bench-busy
-bench-busy: venv programs ## Measure outage and time to redundancy under the application's load, beside Patroni (STACK= RELEASE=)
-	PGHA_STACK='$(STACK)' PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy
+bench-busy: venv programs ## Measure outage and time to redundancy under the application's load on every stack and Patroni; resumes (STACK= or STACKS="vote patroni"; RELEASE=)
+	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy $(or $(STACKS),$(if $(filter-out file,$(origin STACK)),$(STACK) patroni))
 
 .PHONY: bench-sites
 bench-sites: venv programs ## Measure the write outage of a move between two sites by database size, beside a switchover (STACK= RELEASE=)
@@ -221,9 +221,12 @@ bench-sites: venv programs ## Measure the write outage of a move between two sit
 bench-move: venv programs ## Measure the write outage of a logical move by database size, beside a switchover
 	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.move
 
+.PHONY: bench-large
+bench-large: venv programs ## Measure failover, rejoin, clone, backup and restore at 20 GB, with the peak memory of our processes
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.large
+
 .PHONY: bench-compare
-bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")
-	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.compare $(STACKS)
+bench-compare: bench-busy ## The same as bench-busy
 
 .PHONY: bench-faults
 bench-faults: venv programs ## Measure each fault of a sick node under the application's load, beside Patroni, for hours; resumes (STACKS="pacemaker cloud")

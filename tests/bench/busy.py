@@ -1,63 +1,109 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write outage and time to redundancy under the application's load, on example inventories, beside Patroni.
+"""Write outage and time to redundancy under the application's load, on every example inventory and on Patroni.
 
-PGHA_STACK selects the stack, PGHA_RELEASE the Debian release, and PGHA_BENCH_RUNS the number of runs (3).
+The arguments select some of the ROWS. PGHA_RELEASE is the Debian release, and PGHA_BENCH_RUNS the number of runs (3).
+Each row is kept in build/bench/busy.jsonl, so a second run on the same commit continues. Once the HEADLINE is complete,
+it is published.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping, Sequence
+import signal
+import sys
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
+from typing import Any, NamedTuple
 
-from ansible_collections.pgha.cluster.tests.bench.figures import shown
+from ansible_collections.pgha.cluster.tests.bench import recovery, results
+from ansible_collections.pgha.cluster.tests.bench.results import Figure, Run
 from ansible_collections.pgha.cluster.tests.support.clients.application import application_on, must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.failures.fault_run import Measurement
-from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 
-STEPS = (steps.must_switch_over, steps.must_survive_crash, steps.must_survive_power_cut)
-COLUMNS = (
-    ("Outage: switchover", "switchover", "write_outage"),
-    ("crash", "crash", "write_outage"),
-    ("power cut", "power cut", "write_outage"),
-    ("Redundant after: crash", "crash", "healthy_after"),
-    ("power cut", "power cut", "healthy_after"),
-)
+PARTIAL = PROJECT / "build" / "bench" / "busy.jsonl"
+FASTEST = {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "primary_start_timeout": 0}}
 
 
-def measure(stack: str, release: str, runs: int) -> tuple[float, list[Measurement]]:
-    """Return the MB of WAL per second that the load wrote, and the measurement of each fault."""
-    with on_a_lab(Example(stack, "busy", "10.165", release)) as cluster, application_on(cluster) as application:
+class Row(NamedTuple):
+    """An example inventory, and what is added to it."""
+
+    label: str
+    example: str
+    variables: Mapping[str, Any] = {}
+    release: str = ""
+
+
+ROWS = {
+    "vote": Row("`vote`", "vote"),
+    "cloud": Row("`vote` with etcd", "cloud"),
+    "pacemaker": Row("`pacemaker`", "pacemaker"),
+    "keepalived": Row("`keepalived`", "keepalived"),
+    "drbd": Row("`drbd`", "drbd"),
+    "patroni": Row("`patroni`", "patroni"),
+    "patroni-fastest": Row("`patroni`, fastest", "patroni", FASTEST),
+    "patroni-etcd": Row("`patroni` on etcd, fastest", "patroni", {**FASTEST, "pgha_etcd": True}, "trixie"),
+}
+HEADLINE = tuple(name for name in ROWS if name != "patroni-etcd")
+FAULTS: Mapping[str, Callable[[Cluster], AbstractContextManager[None]]] = {
+    "Switchover": lambda cluster: recovery.after(lambda: cluster.playbooks.must("switchover")),
+    "PostgreSQL crash": lambda cluster: faults.killed(cluster.primary(), "postgres"),
+    "Power cut": lambda cluster: faults.power_cut(cluster.primary()),
+    "Frozen host": lambda cluster: faults.frozen(cluster.primary()),
+}
+
+
+def measure(row: Row, release: str, runs: int) -> Iterator[Figure]:
+    """Run each fault on a new cluster. A lost commit or damaged data ends the benchmark."""
+    example = Example(row.example, "busy", "10.165", row.release or release)
+    with on_a_lab(example) as cluster, application_on(cluster) as application:
+        cluster.declare("bench", row.variables)
         must_deploy_and_start(application)
         application.wait_busy()
-        rate = application.wal_rate()
-        for step in STEPS * runs:
-            step(application)
-            print(stack, application.faults.table()[-1], flush=True)
+        yield Figure(row.label, "WAL [MB/s]", round(application.wal_rate(), 2), "redundancy")
+        for fault in list(FAULTS) * runs:
+            application.wait_busy()
+            found = recovery.measure(cluster, FAULTS[fault](cluster))
+            print(row.label, fault, found, flush=True)
+            assert not found.lost
+            yield Figure(row.label, fault, round(found.outage, 2), "outage")
+            yield Figure(row.label, fault, round(found.redundant, 2), "redundancy")
         application.must_be_intact()
-    return rate, application.faults.measured
 
 
-def table(results: Mapping[str, tuple[float, Sequence[Measurement]]]) -> str:
-    """Return the medians and ranges by stack, in Markdown."""
-    rows = [["", "WAL [MB/s]", *(heading for heading, _fault, _field in COLUMNS)], ["---"] * (len(COLUMNS) + 2)]
-    for stack, (rate, measured) in results.items():
-        cells = [
-            shown([getattr(measurement, field) for measurement in measured if measurement.fault == fault])
-            for _heading, fault, field in COLUMNS
-        ]
-        rows.append([f"`{stack}`", f"{rate:.1f}", *cells])
-    return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
+def kept(run: Run) -> list[Figure]:
+    """Return what an earlier start has measured on this commit and machine."""
+    stored, figures = results.load(PARTIAL) if PARTIAL.exists() else (None, [])
+    return figures if stored == run else []
+
+
+def missing(figures: Sequence[Figure], names: Sequence[str], runs: int) -> list[str]:
+    """Return the rows that lack this number of runs."""
+    measured = [figure.row for figure in figures if figure.table == "outage"]
+    return [name for name in names if measured.count(ROWS[name].label) < runs * len(FAULTS)]
 
 
 def main() -> None:
-    """Measure the stacks one after the other, and print the table."""
-    runs, release = int(os.environ.get("PGHA_BENCH_RUNS", "3")), os.environ.get("PGHA_RELEASE", "bookworm")
-    stacks = dict.fromkeys([*os.environ.get("PGHA_STACK", "pacemaker").split(), "patroni"])
-    results = {stack: measure(stack, release, runs) for stack in stacks}
-    print(f"\nUnder load, {release}, seconds, median (min to max) of {runs}\n\n{table(results)}")
+    """Measure the rows one after the other, and print the tables."""
+    names, runs = list(dict.fromkeys(sys.argv[1:] or HEADLINE)), int(os.environ.get("PGHA_BENCH_RUNS", "3"))
+    if not set(names) <= set(ROWS):
+        sys.exit(f"The stacks are {', '.join(ROWS)}.")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    release, here = os.environ.get("PGHA_RELEASE", "bookworm"), results.this_run()
+    run = Run(here.commit, f"{here.machine}, with nodes of Debian {release}")
+    figures, labels = kept(run), [row.label for row in ROWS.values()]
+    for row in (ROWS[name] for name in missing(figures, names, runs)):
+        figures = [*(figure for figure in figures if figure.row != row.label), *measure(row, release, runs)]
+        figures.sort(key=lambda figure: labels.index(figure.row))
+        results.store(PARTIAL, run, figures)
+    print(f"\nWrite outage [s]\n\n{results.table(figures, 'outage')}")
+    print(f"\nFrom the end of the fault to redundancy [s]\n\n{results.table(figures, 'redundancy')}")
+    if not missing(figures, HEADLINE, 3):
+        results.publish("busy", run, figures)
 
 
 if __name__ == "__main__":

@@ -10,27 +10,27 @@ from __future__ import annotations
 
 import os
 
-from ansible_collections.pgha.cluster.tests.bench.figures import shown
-from ansible_collections.pgha.cluster.tests.bench.sites import SIZE
+from ansible_collections.pgha.cluster.tests.bench import ballast, results
+from ansible_collections.pgha.cluster.tests.bench.results import Figure
 from ansible_collections.pgha.cluster.tests.support.clients.application import application_on
 from ansible_collections.pgha.cluster.tests.support.operations import moves, steps
 from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, second_site
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 
-# One row fills a page, so a gigabyte of data needs little WAL.
-BALLAST = "CREATE TABLE ballast (id serial PRIMARY KEY, filler text) WITH (fillfactor = 10)"
-GIGABYTE = "INSERT INTO ballast (filler) SELECT repeat('x', 900) FROM generate_series(1, 131072); VACUUM ballast;"
 
-
-def measure(sites: Sites, runs: int) -> str:
-    """Move there and back, and return the row for the present size."""
-    size = sites.application.ask(SIZE)
-    outages = [moves.must_promote(sites, f"{size}-{run}", pgha_accept="unprotected") for run in range(runs)]
-    return f"| {size} GB | {shown(outages)} |"
+def measure(sites: Sites, runs: int) -> list[Figure]:
+    """Move there and back at the present size."""
+    size, figures = ballast.size(sites.application), []
+    for run in range(runs):
+        outage = moves.must_promote(sites, f"{size.split()[0]}-{run}", pgha_accept="unprotected")
+        figures.append(Figure(size, "Move", round(outage, 2)))
+        print(figures[-1], flush=True)
+    return figures
 
 
 def main() -> None:
-    """Measure both sizes, and print the table."""
+    """Measure both sizes, and publish the table."""
+    run = results.this_run()
     runs, new = int(os.environ.get("PGHA_BENCH_RUNS", "4")), Example("cloud", "bmoveb", "10.221", "trixie")
     with (
         on_a_lab(Example("pacemaker", "bmovea", "10.220")) as first,
@@ -40,16 +40,16 @@ def main() -> None:
         sites = Sites(application, second)
         moves.must_start(sites)
         steps.must_switch_over(application)
-        application.ask(BALLAST)
+        switchover = round(application.faults.measured[0].write_outage, 2)
+        application.ask(ballast.TABLE)
         moves.must_follow(sites)
-        rows = [measure(sites, runs)]
+        figures = measure(sites, runs)
+        figures.append(Figure(figures[0].row, "Switchover", switchover))
         for _gigabyte in range(int(os.environ.get("PGHA_BENCH_GIGABYTES", "4"))):
-            application.ask(GIGABYTE)
-        rows.append(measure(sites, runs))
-    print(
-        f"\nseconds, median (min to max) of {runs}; a switchover: {application.faults.measured[0].write_outage:.1f}\n"
-    )
-    print("\n".join(["| Database | Move |", "|---|---|", *rows]))
+            application.ask(ballast.GIGABYTE)
+        figures += measure(sites, runs)
+    print(results.table(figures))
+    results.publish("move", run, figures)
 
 
 if __name__ == "__main__":

@@ -11,28 +11,22 @@ from __future__ import annotations
 
 import os
 
+from ansible_collections.pgha.cluster.tests.bench import ballast
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support.clients.application import application_on
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, must_follow, second_site
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 
-# One row fills a page, so a gigabyte of data needs little WAL.
-BALLAST = """
-CREATE TABLE IF NOT EXISTS ballast (filler text) WITH (fillfactor = 10);
-INSERT INTO ballast SELECT repeat('x', 900) FROM generate_series(1, 131072); VACUUM ballast;
-"""
-SIZE = "SELECT round(pg_database_size(current_database()) / 2.0 ^ 30, 1)"
-
 
 def measure(sites: Sites, runs: int) -> str:
     """Return the row for the present size."""
-    size = sites.application.ask(SIZE)
+    size = ballast.size(sites.application)
     steps.must_switch_over(sites.application)
     switchover = sites.application.faults.measured[-1].write_outage
     must_follow(sites.standby, sites.primary)
     moves = [sites.must_move(f"{size}-{run}") for run in range(runs)]
-    return f"| {size} GB | {shown(moves)} | {switchover:.1f} |"
+    return f"| {size} | {shown(moves)} | {switchover:.1f} |"
 
 
 def main() -> None:
@@ -48,7 +42,7 @@ def main() -> None:
         sites.must_deploy()
         rows = [measure(sites, runs)]
         for _gigabyte in range(int(os.environ.get("PGHA_BENCH_GIGABYTES", "3"))):
-            application.ask(BALLAST)
+            application.ask(f"{ballast.TABLE}; {ballast.GIGABYTE}")
             must_follow(sites.standby, sites.primary)
         rows.append(measure(sites, runs))
     print(f"\n{stack}, {release}, seconds, median (min to max) of {runs}\n")
