@@ -48,7 +48,7 @@ ROWS = {
     "patroni-fastest": Row("`patroni`, fastest", "patroni", FASTEST),
     "patroni-etcd": Row("`patroni` on etcd, fastest", "patroni", {**FASTEST, "pgha_etcd": True}, "trixie"),
 }
-HEADLINE = tuple(name for name in ROWS if name != "patroni-etcd")
+HEADLINE = tuple(name for name in ROWS if not name.startswith("patroni-"))
 FAULTS: Mapping[str, Callable[[Cluster], AbstractContextManager[None]]] = {
     "Switchover": lambda cluster: recovery.after(lambda: cluster.playbooks.must("switchover")),
     "PostgreSQL crash": lambda cluster: faults.killed(cluster.primary(), "postgres"),

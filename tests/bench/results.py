@@ -107,8 +107,7 @@ def write_pages() -> None:
     """Put the stored results into the manual."""
     for page in PAGES:
         page.write_text(generated(page), encoding="utf-8")
-    if (DIRECTORY / "busy.jsonl").exists():
-        PLOT.write_text(plot(), encoding="utf-8")
+    PLOT.write_text(plot(), encoding="utf-8")
 
 
 def publish(name: str, run: Run, figures: Sequence[Figure]) -> None:

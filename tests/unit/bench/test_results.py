@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The manual shows the stored results of the benchmarks."""
 
+import shutil
+
 import pytest
 from ansible_collections.pgha.cluster.tests.bench import results
 from ansible_collections.pgha.cluster.tests.bench.results import Figure, Run
@@ -13,9 +15,15 @@ def test_the_manual_has_the_stored_results(page):
     assert page.read_text(encoding="utf-8") == results.generated(page)
 
 
+def test_the_plot_has_the_stored_results():
+    assert results.PLOT.read_text(encoding="utf-8") == results.plot()
+
+
 def test_a_run_replaces_its_table_and_nothing_else(tmp_path, monkeypatch):
     page = tmp_path / "page.md"
     page.write_text("before\n<!-- results: move -->\n| old |\n<!-- end -->\nafter\n")
+    shutil.copy(results.DIRECTORY / "busy.jsonl", tmp_path)
+    monkeypatch.setattr(results, "PLOT", tmp_path / "plot.svg")
     monkeypatch.setattr(results, "DIRECTORY", tmp_path)
     monkeypatch.setattr(results, "PAGES", [page])
     figures = [*(Figure("1 GB", "Move", value) for value in (9, 1, 2)), Figure("4 GB", "Switchover", 0.75)]
