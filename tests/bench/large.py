@@ -106,6 +106,9 @@ def main() -> None:
         fitting = (shutil.disk_usage(cluster.lab.directory).free // GIGABYTE - SPARE_GIGABYTES) // 4
         for _gigabyte in range(int(os.environ.get("PGHA_BENCH_GIGABYTES", min(20, fitting)))):
             application.ask(f"{ballast.TABLE}; {ballast.GIGABYTE}")
+        # Otherwise the rejoin would replay and then rewind all of the bulk load.
+        for server in (cluster.primary(), cluster.other(cluster.primary())):
+            application.ask("CHECKPOINT", server)
         cluster.recover()
         figures += measure(application)
         application.must_have_status_ok()
