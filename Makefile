@@ -223,7 +223,7 @@ bench-move: venv programs ## Measure the write outage of a logical move by datab
 
 .PHONY: bench-large
 bench-large: venv programs ## Measure failover, rejoin, clone, backup and restore at 20 GB, with the peak memory of our processes
-	PGHA_PATIENCE=$${PGHA_PATIENCE:-3} PYTHONPATH=$(COLLECTIONS) python -m tests.bench.large
+	PGHA_TEST_PATIENCE=$${PGHA_TEST_PATIENCE:-3} PYTHONPATH=$(COLLECTIONS) python -m tests.bench.large
 
 .PHONY: bench-compare
 bench-compare: bench-busy ## The same as bench-busy
