@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 from ansible_collections.pgha.cluster.tests.support.servers.stacks import Agents, Keepalived
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
-DAEMON_TASK = re.compile(r": (Run|Start and enable) (pgha-guard|pgha-agent|keepalived)\b")
+DAEMON_TASK = re.compile(r": (Install and run|Start and enable) (pgha-guard|pgha-agent|keepalived)\b")
 
 
 def unit_state(server: Server, unit: str) -> tuple[str, str]:
