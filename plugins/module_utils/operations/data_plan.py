@@ -93,7 +93,9 @@ def _conflicts(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     # A recovery target left from an old restore stops a standby there, and it would be promoted without later commits.
     present = [*(name for name, value in settings.effective.items() if value), *settings.altered]
     targets = {name for name in present if RECOVERY_TARGET.fullmatch(name)}
-    return tuple(sorted(managed.intersection(settings.altered) | targets))
+    # A stopped Pacemaker cluster is adopted again. It has already run with these settings, and the status reports them.
+    overridden = set() if "postgresql" in cluster.manager.resources else managed.intersection(settings.altered)
+    return tuple(sorted(overridden | targets))
 
 
 def node_data(cluster: ClusterState, node: NodeState) -> NodeData:
@@ -225,10 +227,15 @@ def _refuse_to_lose_commits(first: NodeData, others: Sequence[NodeData]) -> None
 def _refuse_conflicts(first: NodeData) -> None:
     if first.conflicts:
         reset = " ".join(f"ALTER SYSTEM RESET {name};" for name in first.conflicts)
+        how = (
+            f"run there, as postgres in psql: {reset}"
+            if first.running
+            else "delete those lines from postgresql.auto.conf in its data directory"
+        )
         raise PghaError(
             f"On {first.name} ALTER SYSTEM has set {', '.join(first.conflicts)}, which the cluster sets too: it would "
             "override the cluster's value on that node only.",
-            next_step=f"run there, as postgres in psql: {reset} (or remove a recovery_target from postgresql.conf). "
+            next_step=f"{how} (or remove a recovery_target from postgresql.conf). "
             "Put a value that you need into pgha_postgresql_settings. Nothing was changed.",
         )
 

@@ -126,6 +126,7 @@ def test_actions(situation: str, servers: list[NodeData], actions: list[str]) ->
         ([found("n1", A, True), holds("n2", "stopped", timeline=2)], "n2 was the last primary, but the cluster"),
         ([disk("n1", False), replace(found("n2"), on_disk=False)], "n1 holds PostgreSQL data on a local disk"),
         ([replace(holds("n1", "primary"), conflicts=("port",)), found("n2")], "ALTER SYSTEM RESET port;"),
+        ([replace(holds("n1", "stopped"), conflicts=("port",)), found("n2")], "from postgresql.auto.conf"),
         (
             [NodeData("n1", None, False, read_error="no tool"), found("n2")],
             "n1 holds PostgreSQL data that cannot be read",
@@ -181,6 +182,13 @@ def test_alter_system_conflicts_only_with_settings_that_the_cluster_sets(stack: 
     postgres = {"altered": ["port", "primary_conninfo", "work_mem"]}
     given = {"name": "n1", "postgres": postgres, "settings": {"Port": 5432, "ssl": True}, "stack": stack}
     assert observed(given).conflicts == altered
+
+
+def test_a_stopped_cluster_starts_with_the_settings_that_it_ran_with() -> None:
+    """A new address needs a deploy of the stopped cluster, and a refusal would prolong that outage."""
+    postgres = {"altered": ["ssl", "primary_conninfo", "recovery_target_lsn"]}
+    given = {"name": "n1", "postgres": postgres, "settings": {"ssl": True}, "resources": ["postgresql"]}
+    assert observed({**given, "stack": "pacemaker"}).conflicts == ("recovery_target_lsn",)
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "keepalived"])
