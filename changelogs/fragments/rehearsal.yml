@@ -8,8 +8,8 @@ minor_changes:
   - Status quotes the cause of a failure from the server log, estimates the replay time of a promotion, and warns before transaction IDs run out.
   - An ``ALTER SYSTEM`` of a replication setting is undone, with the event ``settings_repaired``.
   - A host of a ZooKeeper ensemble can get a new address.
-  - The deploy of a stopped ``pacemaker`` cluster no longer refuses an ``ALTER SYSTEM`` setting with which the cluster was running.
 bugfixes:
+  - The deploy of a stopped ``pacemaker`` cluster no longer refuses an ``ALTER SYSTEM`` setting with which the cluster was running.
   - On ``pacemaker`` with two nodes, a standby that wins the election and dies before its promotion gives way to the old primary.
   - The cluster's roles no longer depend on the privileges of ``PUBLIC``. A deploy removes their expiry dates and connection limits, and corrects the
     mode of the data directory.
