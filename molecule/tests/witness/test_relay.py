@@ -27,8 +27,8 @@ with socket.create_connection(("{host}", {port}), timeout=3) as asked:
     except TimeoutError:
         print("silent")
 END"""
-# CAP_NET_ADMIN to configure the VIPs, and CAP_NET_RAW for gratuitous ARP.
-CAPABILITIES = 1 << 12 | 1 << 13
+# CAP_KILL to end a hung PostgreSQL, CAP_NET_ADMIN to configure the VIPs, and CAP_NET_RAW for gratuitous ARP.
+CAPABILITIES = 1 << 5 | 1 << 12 | 1 << 13
 
 
 def through_the_relay(clients: Cluster, server: Server) -> str:
