@@ -49,7 +49,7 @@ def test_the_last_node_continues_when_the_witness_is_also_permanently_lost(
             last.must("corosync-cmapctl -s quorum.device.votes u32 0 && corosync-quorumtool -e 1")
             confirm_off(clients, last, lost, 120)
             # While it had no quorum, the primary could have committed without it.
-            wait_until(lambda: "failover.yml" in clients.first_steps(), 120, "status leaves it to the operator")
+            wait_until(lambda: "failover.yml" in str(clients.status()["next"]), 120, "status leaves it to the operator")
             run.watch(20)
             assert last.name not in run.traffic.accepting_since(run.fault_time), "it was promoted by itself"
             clients.playbooks.must("failover", pgha_target=last.name, pgha_accept_loss=last.name)
