@@ -360,6 +360,7 @@ def test_the_guard_reports_a_crash(node):
             return sum(f"Pid:\t{pid}\n" in text_of(one) for one in Path(f"/proc/{guard.pid}/fdinfo").iterdir())
 
         wait_until(lambda: watches() == 2, 60, "the loop and the crash report watch the postmaster")
-        node.server.kill()
+        # Not server.kill(), which removes the PID file and so makes it look like a shutdown.
+        os.kill(pid, signal.SIGKILL)
         wait_until((node.work / "said").exists, 30, "it is reported")
     assert (node.work / "said").read_text() == "--fail --resource postgresql --node n1\n"
