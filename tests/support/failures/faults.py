@@ -154,12 +154,15 @@ def service_signaled(server: Server, unit: str, signal: str) -> Iterator[None]:
 
 @contextlib.contextmanager
 def service_paused(server: Server, unit: str) -> Iterator[None]:
-    """Suspend every process of a service; afterwards the same processes continue."""
-    server.must(f"systemctl kill --signal STOP {unit}")
+    """Suspend every process of a service; afterwards the same processes continue.
+
+    systemd's watchdogs are off meanwhile, because they would restart it.
+    """
+    server.must(f"systemctl service-watchdogs no && systemctl kill --signal STOP {unit}")
     try:
         yield
     finally:
-        server.must(f"systemctl kill --signal CONT {unit}")
+        server.must(f"systemctl kill --signal CONT {unit} && systemctl service-watchdogs yes")
 
 
 @contextlib.contextmanager
