@@ -174,11 +174,7 @@ class Pair:
             LONG_SECONDS,
             f"{standby.name} streams from {primary.name}",
         )
-        written = self.sql(primary, "SELECT pg_current_wal_flush_lsn()")
-        replayed = f"SELECT pg_last_wal_replay_lsn() >= '{written}'"
-        wait_until(
-            lambda: self.cluster.sql(standby, replayed) == "t", LONG_SECONDS, f"{standby.name} has replayed {written}"
-        )
+        self.cluster.wait_replayed(primary, standby, deadline=LONG_SECONDS)
 
     def settle(self, primary: Server) -> None:
         """Bring both nodes into the steady state of a long-running primary.

@@ -146,7 +146,7 @@ def test_damage_is_found_blocks_a_switchover_and_ends_with_a_clone(cluster, appl
     standby = cluster.other(cluster.primary())
     application.ask("CREATE TABLE cold AS SELECT generate_series(1, 1000) AS n")
     file = application.ask("VACUUM FREEZE cold; CHECKPOINT; SELECT pg_relation_filepath('cold')").split()[-1]
-    application.wait_replayed(standby)
+    cluster.wait_replayed(cluster.primary(), standby)
     application.ask("CHECKPOINT", standby)
     standby.must(f"cd /var/lib/postgresql/*/main && echo damage | dd of={file} bs=1 seek=12000 conv=notrunc")
     result = cluster.playbooks.run("verify_data")

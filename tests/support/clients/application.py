@@ -169,15 +169,8 @@ class Application:
         """Return the nodes on which PostgreSQL runs."""
         return self.cluster.servers() if self.cluster.stack.reads_on_standbys else [self.cluster.primary()]
 
-    def wait_replayed(self, server: Server) -> None:
-        """Wait until a node has applied the WAL that the primary has now."""
-        position = self.ask("SELECT pg_current_wal_flush_lsn()")
-        replayed = f"SELECT NOT pg_is_in_recovery() OR pg_last_wal_replay_lsn() >= '{position}'"
-        wait_until(lambda: self.ask(replayed, server) == "t", 120, f"{server.name} has replayed up to {position}")
-
     def _examine(self, server: Server) -> str:
-        """Check a node's data once it has caught up, and return a digest of each table."""
-        self.wait_replayed(server)
+        """Check a node's data, and return a digest of each table."""
         amcheck = NEWEST_PSQL.replace("/psql", "/pg_amcheck")
         found = server.ssh(f"cd / && runuser -u postgres -- {amcheck} --heapallindexed {SHOP}", timeout=LONG_SECONDS)
         assert (found.rc, found.stdout) == (0, ""), f"pg_amcheck on {server.name}: {found.stdout}{found.stderr}"
@@ -194,7 +187,8 @@ class Application:
         self.faults.must_have_kept(self.cluster.written())
         sessions = f"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = '{SHOP}'"
         wait_until(lambda: self.ask(sessions) == "0", 60, "the load's sessions have ended")
-        servers = self._holders()
+        servers, primary = self._holders(), self.cluster.primary()
+        self.cluster.wait_replayed(primary, *(one for one in servers if one.name != primary.name))
         with ThreadPoolExecutor() as pool:
             first, *others = pool.map(self._examine, servers)
         assert f"pgbench_accounts|{SCALE * 100_000}|" in first, first

@@ -69,7 +69,7 @@ def must_fail_over_to_a_full_disk(application: Application) -> None:
     """Cut the primary's power while the standby has no free space. Without load, which would take the reserve."""
     with application.step("full standby, power cut") as run:
         application.stop()
-        application.wait_replayed(run.standby)
+        run.cluster.wait_replayed(run.primary, run.standby)
         # The ledger still grows, and PostgreSQL exits if replay cannot extend a file. The promotion resumes replay.
         application.ask("SELECT pg_wal_replay_pause()", run.standby)
         with faults.sick(run.standby, "disk", "full", "/var"):

@@ -38,10 +38,8 @@ def site_of(server: Server) -> dict[str, Any]:
 
 def must_follow(standby: ExampleCluster, source: ExampleCluster, primary: Server | None = None) -> None:
     """Wait until every node has replayed what the source has now."""
-    position = source.must_sql(primary or source.primary(), "SELECT pg_current_wal_lsn()")
+    standby.wait_replayed(primary or source.primary(), *standby.servers(), deadline=180)
     for server in standby.servers():
-        replayed = f"SELECT pg_last_wal_replay_lsn() >= '{position}'"
-        wait_until(lambda s=server, q=replayed: standby.sql(s, q) == "t", 180, f"{server.name} replays {position}")
         wait_until(lambda s=server: site_of(s).get("streaming"), 60, f"{server.name} reports that it streams")
 
 

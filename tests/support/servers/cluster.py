@@ -178,6 +178,13 @@ class Cluster:
         """Return the standbys that stream from this node, as `name state sync_state`."""
         return self.sql(primary, STANDBYS).splitlines()
 
+    def wait_replayed(self, source: Server, *standbys: Server, deadline: float = 120) -> None:
+        """Wait until these nodes have applied the WAL that the source has now. It may be of another cluster."""
+        position = self.must_sql(source, "SELECT pg_current_wal_flush_lsn()")
+        replayed = f"SELECT pg_last_wal_replay_lsn() >= '{position}'"
+        for one in standbys:
+            wait_until(lambda one=one: self.sql(one, replayed) == "t", deadline, f"{one.name} has replayed {position}")
+
     def unhealthy_reason(self) -> str:
         """Return why the cluster is not healthy, or an empty string if it is."""
         with ThreadPoolExecutor() as pool:  # In parallel: this is polled often, and on a busy machine.
