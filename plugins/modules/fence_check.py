@@ -95,12 +95,15 @@ from ..module_utils.common.runner import run
 from ..module_utils.common.wait import wait_until
 from ..module_utils.fencing import gateway
 from ..module_utils.fencing.watchdog import assumed_after
+from ..module_utils.pacemaker.gateway import Gateway
 from ..module_utils.stacks.fence_probe import ask, look
 from ..module_utils.stacks.fencing_state import Cluster
 
 POLL_SECONDS = 0.2
 UNPROVEN = {"no_identity", "another_identity", "not_asked"}
 """The reason codes that only a fence test resolves."""
+JOINED = {"S_NOT_DC", "S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE"}
+"""The states of a Pacemaker controller that has joined."""
 
 
 def _must_ask(manager: str) -> Cluster:
@@ -135,6 +138,16 @@ def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool
         )
 
 
+def _is_member(target: str, manager: str) -> bool:
+    """Return whether a node has joined the cluster.
+
+    Pacemaker's CIB alone cannot tell: a VM may reboot before it is listed as offline, and the CIB is stale until a
+    fenced DC has a successor.
+    """
+    answers = manager != "pacemaker" or Gateway(run).controller(target) in JOINED
+    return answers and target in _must_ask(manager).present
+
+
 def _test(target: str, devices: list[dict[str, Any]], manager: str, wait: float) -> None:
     own = [one for one in devices if one["server"] == target]
     if manager == "pacemaker":
@@ -143,8 +156,8 @@ def _test(target: str, devices: list[dict[str, Any]], manager: str, wait: float)
     else:
         gateway.power_cycle_directly(own, run)
     gone, back = f"{target}, which was fenced, has left", f"{target}, which was fenced, is a member again"
-    wait_until(lambda: target in _must_ask(manager).absent, time.monotonic() + 60, gone, POLL_SECONDS)
-    wait_until(lambda: target in _must_ask(manager).present, time.monotonic() + wait, back, POLL_SECONDS)
+    wait_until(lambda: not _is_member(target, manager), time.monotonic() + 60, gone, POLL_SECONDS)
+    wait_until(lambda: _is_member(target, manager), time.monotonic() + wait, back, POLL_SECONDS)
 
 
 def _check(module: AnsibleModule) -> dict[str, Any]:

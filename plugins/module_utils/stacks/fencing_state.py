@@ -25,7 +25,6 @@ class Cluster:
     :ivar servers: its nodes.
     :ivar online: those that are members now.
     :ivar present: those that have finished joining.
-    :ivar absent: those that have left.
     :ivar failed: those whose last completed fencing action failed.
     :ivar attributes: the permanent attributes of each node.
     :ivar devices: the configured fence devices; None if it uses all that are installed on its nodes.
@@ -36,7 +35,6 @@ class Cluster:
     servers: frozenset[str]
     online: frozenset[str]
     present: frozenset[str]
-    absent: frozenset[str]
     failed: frozenset[str]
     attributes: Mapping[str, Mapping[str, str]]
     properties: Mapping[str, str]
@@ -86,7 +84,6 @@ def of_pacemaker(
         servers=frozenset(node.name for node in monitor.nodes),
         online=frozenset(node.name for node in monitor.nodes if node.online and not node.unclean),
         present=frozenset(node.name for node in monitor.nodes if node.online and not node.pending),
-        absent=frozenset(node.name for node in monitor.nodes if not node.online and not node.pending),
         failed=frozenset(name for name, so in failed.items() if so),
         attributes={name: lasting for name, (lasting, _transient) in attributes.items()},
         properties=properties,
@@ -107,7 +104,6 @@ def of_agent(view: Mapping[str, Any]) -> Cluster | None:
         servers=servers,
         online=online,
         present=online,
-        absent=servers - online,
         failed=frozenset(event["target"] for event in view["fencing"] if event["status"] == "failed"),
         attributes=view["node_attributes"],
         properties=view["properties"],

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -16,6 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Monitor, Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import fence_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import Cluster, of_pacemaker
@@ -242,6 +244,19 @@ def test_a_fence_test_under_pgha_agent(monkeypatch: pytest.MonkeyPatch) -> None:
     result = fence_check._check(module_with(**given))
     assert (result["tested"], result["changed"], looks) == ("n2", True, [])
     assert result["fencing"]["n2"]["fingerprint"]
+
+
+@pytest.mark.parametrize("first", ["S_PENDING", ""])
+def test_a_fence_test_of_a_node_that_the_cib_never_lists_as_offline(
+    first: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """It has rebooted within seconds. Its controller is asked until it has joined."""
+    states = [first, "S_PENDING", "S_ELECTION", "S_NOT_DC"]
+    monkeypatch.setattr(fence_check, "run", Device(0))
+    monkeypatch.setattr(fence_check, "ask", lambda *_given: replace(cluster("n1"), present=frozenset({"n1", "n2"})))
+    monkeypatch.setattr(Gateway, "controller", lambda _gateway, node: states.pop(0) if node == "n2" else "S_IDLE")
+    fence_check._test("n2", [], "pacemaker", 30)
+    assert states == []
 
 
 def test_a_node_without_pgha_agent_has_no_verdict_and_tests_nothing() -> None:

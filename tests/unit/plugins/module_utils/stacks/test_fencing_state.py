@@ -42,7 +42,6 @@ def test_a_member_is_online_a_joining_one_is_not_present() -> None:
     cluster = of_pacemaker(Monitor("n1", True, nodes, (), (), ()), {}, {})
     assert cluster.online == {"n1", "n3"}
     assert cluster.present == {"n1", "n2"}
-    assert cluster.absent == {"n4"}
 
 
 def test_pacemaker_knows_its_devices_and_its_primary() -> None:
@@ -86,7 +85,6 @@ def agent(**changed: Any) -> dict[str, Any]:
 def test_the_agent_s_report_gives_the_same_view() -> None:
     cluster = of_agent(agent())
     assert cluster.servers == cluster.online == cluster.present == {"n1", "n2"}
-    assert not cluster.absent
     assert cluster.promoted == {"n1"}
     assert cluster.has("fence-n2")
     target = cluster.target("n2", "n1")
@@ -97,4 +95,4 @@ def test_the_agent_s_report_gives_the_same_view() -> None:
 
 def test_the_agent_s_failed_fencing_counts() -> None:
     cluster = of_agent(agent(fenced="failed", peer_state={"fresh": False}))
-    assert cluster.failed == cluster.absent == {"n2"}
+    assert (cluster.failed, cluster.present) == ({"n2"}, {"n1"})
