@@ -24,7 +24,7 @@ from ansible_collections.pgha.cluster.tests.support.fakes.hypervisor import OFF,
 pytestmark = pytest.mark.skipif(not Path("/usr/sbin/fence_pve").exists(), reason="needs the package fence-agents")
 AGENTS = pytest.mark.parametrize("agent", ["fence_vmware_rest", "fence_pve"])
 NODES, NONE = frozenset({"n1", "n2"}), frozenset[str]()
-PAIR = Cluster(NODES, NODES, NODES, NONE, NONE, {}, {}, None, frozenset({"n2"}))
+PAIR = Cluster(NODES, NODES, NODES, NONE, {}, {}, None, frozenset({"n2"}))
 
 
 @pytest.fixture
