@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import argparse
 import ast
+import os
 import re
 import shutil
 import subprocess
@@ -168,6 +169,8 @@ def run(step: Step) -> bool:
     done = subprocess.run(
         step.argv,
         cwd=ROOT,
+        # Only this program needs it. With it, a test could pass here and fail in `make check`.
+        env={name: value for name, value in os.environ.items() if name != "PYTHONPATH"},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
