@@ -10,17 +10,40 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import subprocess
 import threading
+import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import IO
 
 from ..common.errors import PghaError
+from ..common.wait import wait_until
 from ..postgres.disk_space import spare_bytes
+from ..postgres.shutdown import send_signal, text_of
 
-WATCH_SECONDS = 0.2
+WATCH_SECONDS, KILL_SECONDS = 0.2, 60.0
 WITH_PARENT = ("setpriv", "--pdeathsig", "TERM")
+
+
+def _kill_group(group: int) -> bool:
+    """Kill the processes of a process group; return whether there were any. A zombie has already exited."""
+    stats = {int(one.name): text_of(one / "stat").rpartition(")")[2].split() for one in Path("/proc").glob("[0-9]*")}
+    members = [pid for pid, fields in stats.items() if fields and fields[0] != "Z" and int(fields[2]) == group]
+    for pid in members:
+        send_signal(pid, signal.SIGKILL)
+    return bool(members)
+
+
+@contextlib.contextmanager
+def _with_workers(process: subprocess.Popen[str]) -> Iterator[None]:
+    """Wait for the leader of a process group, and end the rest. pgBackRest's workers would finish their files."""
+    try:
+        with process:
+            yield
+    finally:
+        wait_until(lambda: not _kill_group(process.pid), time.monotonic() + KILL_SECONDS, "the copy has ended")
 
 
 @contextlib.contextmanager
@@ -57,18 +80,17 @@ def follow(
 
     :param watched: it is ended before it fills the file system of one of these directories.
     """
-    with (
-        subprocess.Popen(
-            [*WITH_PARENT, *argv],
-            stdin=stdin or subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            env={**os.environ, **(environment or {})},
-            text=True,
-            errors="replace",
-        ) as process,
-        _watching(process, watched) as full,
-    ):
+    process = subprocess.Popen(
+        [*WITH_PARENT, *argv],
+        stdin=stdin or subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        env={**os.environ, **(environment or {})},
+        text=True,
+        errors="replace",
+        start_new_session=True,
+    )
+    with _with_workers(process), _watching(process, watched) as full:
         for line in process.stdout or ():
             on_line(line)
     if full:

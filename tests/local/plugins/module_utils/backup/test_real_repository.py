@@ -189,10 +189,12 @@ def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
         scratch.refuse_without_space(large, space, {other: 30 * 2**30})
 
         as_owner(verify.verify, config, tool, quiet)
-        monkeypatch.setattr(long_command, "spare_bytes", lambda _path: -1)
-        monkeypatch.setattr(pgbackrest, "WATCH_SECONDS", 0.001)
+        # The disk fills while the workers are writing.
+        monkeypatch.setattr(long_command, "spare_bytes", lambda path: -any(path.glob("base/*/*")))
+        monkeypatch.setattr(long_command, "WATCH_SECONDS", 0.001)
         with pytest.raises(PghaError, match="The copy was ended because the disk"):
             as_owner(verify.verify, config, tool, quiet)
+        assert not pgdata.beside(primary.data, "verify").exists()
 
 
 def test_no_copy_consumes_from_a_publisher_and_a_restore_disables_the_subscription(monkeypatch):
