@@ -20,7 +20,7 @@ options:
     description:
       - V(primary) waits until this member holds the leader lease and accepts writes.
       - V(standby) waits until it streams from the leader, and in synchronous mode until some standby can take over.
-      - V(leader) waits until any member holds the lease.
+      - V(leader) waits until any member holds the lease, and serves the dynamic configuration.
       - V(configured) waits until this member has applied the current dynamic configuration.
     type: str
     choices: [primary, standby, leader, configured]
@@ -69,6 +69,9 @@ def missing(gateway: Gateway, cluster: Mapping[str, Any], until: str) -> tuple[s
         why = "no member holds the leader lease"
     elif not (status := gateway.get("/primary", leader)) or status.get("role") == "replica":
         why = f"the leader {leader} does not accept writes"
+    elif until == "leader" and not gateway.get("/config", leader):
+        # The first leader stores it one loop after it has taken the lease, and answers from a cache that lags further.
+        why = f"the leader {leader} does not serve the dynamic configuration"
     elif until == "primary" and leader != gateway.name:
         why = f"{leader} is the primary"
     elif until == "standby" and gateway.name not in streaming_from(status):

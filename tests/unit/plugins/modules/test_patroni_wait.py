@@ -36,6 +36,12 @@ def test_missing(given, until, why):
     assert missing(*sources(**given), until)[0] == why
 
 
+def test_a_new_leader_is_waited_for_until_it_serves_the_configuration_that_the_store_already_has():
+    gateway, cluster = sources()
+    gateway.get = lambda path, node: {("/primary", "n1"): {"role": "master"}}.get((path, node), {})
+    assert "dynamic configuration" in missing(gateway, cluster, "leader")[0]
+
+
 def test_the_error_says_what_was_missing():
     gateway, cluster = sources()
     store = SimpleNamespace(read=lambda: cluster)
