@@ -9,6 +9,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import html
 import re
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator
@@ -127,7 +128,7 @@ def _failure(element: ET.Element, where: str) -> Failure:
         node=_text(element, "node", where),
         rc=int(rc),
         status=element.get("exitstatus", ""),
-        reason=element.get("exitreason", ""),
+        reason=html.unescape(element.get("exitreason", "")),  # crm_mon escapes it twice.
         when=element.get("last-rc-change", ""),
     )
 

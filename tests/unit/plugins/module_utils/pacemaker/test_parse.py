@@ -57,6 +57,11 @@ def test_failed_operation(version: str) -> None:
     assert (failure.resource, failure.task, failure.rc, failure.reason) == ("ga", "asyncmon", 1, "Simulated failure")
 
 
+def test_an_exit_reason_that_crm_mon_escapes_twice_is_plain_text(version: str) -> None:
+    text = fixture(version, "crm_mon-failed.xml").replace("Simulated failure", "Couldn&amp;apos;t mount device")
+    assert [failure.reason for failure in parse_monitor(text).failures] == ["Couldn't mount device"]
+
+
 def test_blocked(version: str) -> None:
     stuck = next(r for r in _monitor(version, "blocked").resources if r.id == "stuck")
     assert stuck.blocked and stuck.failed and not stuck.managed
