@@ -45,8 +45,8 @@ action:
   returned: success
   type: str
 orders:
-  description: By node, its role and its old and new paths.
-  returned: for V(upgrade)
+  description: By node, its role and its old and new paths. After an interruption, a node may have none.
+  returned: unless the action is V(none)
   type: dict
 extensions:
   description: The extensions in any database.

@@ -38,6 +38,15 @@ def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, app
     assert application.ask("SHOW server_version_num").startswith("15")
 
 
+def test_an_interrupted_upgrade_is_rolled_back_behind_pgbouncer(cluster, application):
+    with application.step("rollback") as run:
+        assert cluster.playbooks.interrupted("upgrade", "Require every node", pgha_confirm=cluster.cluster_name)
+        result = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
+        assert "The upgrade was rolled back" in result.errors, result.output[-3000:]
+        run.primary_is(run.primary)
+    assert application.ask("SHOW server_version_num").startswith("15")
+
+
 def test_upgrade(cluster, application):
     drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
     assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0

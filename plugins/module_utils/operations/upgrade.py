@@ -31,6 +31,7 @@ class UpgradePlan:
     """What the playbook does.
 
     :ivar action: ``none``, ``upgrade``, ``roll_back`` or ``complete``.
+    :ivar orders: after an interruption, those that are still in a journal; none if another node is the primary now.
     """
 
     action: str
@@ -53,9 +54,12 @@ def _interrupted(nodes: Nodes) -> UpgradePlan:
             raise _refused(f"an upgrade to {version} was interrupted", "run this again with the inventory of that run")
         if nodes[name].role == PRIMARY != journal.role and any(one.paused for one in nodes.values()):
             raise _refused(f"{name} was promoted since an upgrade was interrupted", "end maintenance mode first")
+    ordered = [name for name, journal in journals.items() if journal.role == PRIMARY]
+    replaced = any(one.role == PRIMARY and name not in ordered for name, one in nodes.items())
+    orders = {} if replaced else journals
     if forward:
-        return UpgradePlan("complete", ["The interrupted upgrade is completed."])
-    return UpgradePlan("roll_back", ["The interrupted upgrade is rolled back."])
+        return UpgradePlan("complete", ["The interrupted upgrade is completed."], orders)
+    return UpgradePlan("roll_back", ["The interrupted upgrade is rolled back."], orders)
 
 
 def _reset_subscriptions(primary: NodeFacts, old: Places) -> str:

@@ -71,6 +71,18 @@ def test_an_interrupted_upgrade_goes_on_once_any_node_has_switched():
     assert decide(journal("primary", "begun"), journal("standby", "switched")).action == "complete"
 
 
+@pytest.mark.parametrize("phase", ["begun", "switched"])
+def test_an_interrupted_upgrade_names_the_primary_that_resumes_pgbouncer(phase):
+    result = run_module("cluster_upgrade_check", {"nodes": nodes({**journal("primary", phase), "role": "stopped"})})
+    assert {name: one["role"] for name, one in result["orders"].items()} == {"n1": "primary"}
+
+
+@pytest.mark.parametrize("promoted", [journal("standby", "switched"), {}])
+def test_the_orders_of_an_interrupted_upgrade_end_with_a_failover(promoted):
+    found = decide({**journal("primary", "switched"), "role": "standby"}, {**promoted, "role": "primary"})
+    assert (found.action, found.orders) == ("complete", {})
+
+
 def test_subscriptions_that_would_discard_changes_need_acceptance():
     subscriber = {"subscriptions": ["feed in the database shop"]}
     with pytest.raises(PghaError, match="feed in the database shop") as refused:
