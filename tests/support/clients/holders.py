@@ -5,6 +5,9 @@
 
 The nodes' own configuration would be seconds old; two ARP replies are what actually breaks a client. Needs root and a
 local address on that network.
+
+Only replies to the same request show that two nodes hold an address at once. So the requests are ARP probes (RFC 5227),
+whose replies differ from those to this machine's kernel and from the announcement of a node that has just taken over.
 """
 
 from __future__ import annotations
@@ -27,41 +30,40 @@ from .records import Holding
 
 ETHERTYPE_ARP = 0x0806
 REQUEST, REPLY = 1, 2
-BROADCAST = b"\xff" * 6
+BROADCAST, NO_ADDRESS = b"\xff" * 6, bytes(4)
 FRAME = struct.Struct("!6s6sH HHBBH 6s4s6s4s")
 
 
-def question(hardware: bytes, own: str, wanted: str) -> bytes:
-    """Return a broadcast ARP request for an address."""
-    own_bytes, wanted_bytes = IPv4Address(own).packed, IPv4Address(wanted).packed
+def question(hardware: bytes, wanted: str) -> bytes:
+    """Return an ARP probe for an address."""
     header = (BROADCAST, hardware, ETHERTYPE_ARP, 1, 0x0800, 6, 4, REQUEST)
-    return FRAME.pack(*header, hardware, own_bytes, b"\x00" * 6, wanted_bytes)
+    return FRAME.pack(*header, hardware, NO_ADDRESS, bytes(6), IPv4Address(wanted).packed)
 
 
 def answer(frame: bytes) -> tuple[str, str] | None:
-    """Return the IP and MAC address in an ARP reply, or None for any other frame."""
+    """Return the IP and MAC address in a reply to a probe, or None for any other frame."""
     if len(frame) < FRAME.size:
         return None
     fields = FRAME.unpack(frame[: FRAME.size])
-    ethertype, (operation, hardware, address) = fields[2], fields[7:10]
-    if ethertype != ETHERTYPE_ARP or operation != REPLY:
+    ethertype, (operation, hardware, address, _asker, target) = fields[2], fields[7:]
+    if ethertype != ETHERTYPE_ARP or operation != REPLY or target != NO_ADDRESS:
         return None
     return str(IPv4Address(address)), hardware.hex(":")
 
 
-def interface_to(address: str) -> tuple[str, str]:
-    """Return this machine's interface toward an address, and its own address on that interface."""
+def interface_to(address: str) -> str:
+    """Return this machine's interface toward an address."""
     words = subprocess.run(
         ["ip", "-o", "route", "get", address], capture_output=True, text=True, check=True
     ).stdout.split()
-    return words[words.index("dev") + 1], words[words.index("src") + 1]
+    return words[words.index("dev") + 1]
 
 
 class Wire:
     """One network: sends ARP requests and collects the replies."""
 
-    def __init__(self, interface: str, own: str) -> None:
-        self.interface, self.own = interface, own
+    def __init__(self, interface: str) -> None:
+        self.interface = interface
         self._open()
 
     def _open(self) -> None:
@@ -75,7 +77,7 @@ class Wire:
         end = time.monotonic() + seconds
         try:
             for address in found:
-                self.socket.send(question(self.hardware, self.own, address))
+                self.socket.send(question(self.hardware, address))
             while (left := end - time.monotonic()) > 0:
                 self.socket.settimeout(left)
                 reply = answer(self.socket.recv(2048))
@@ -112,13 +114,13 @@ class Watcher:
     def __init__(self, servers: dict[str, str], virtual: Sequence[str]) -> None:
         self.servers = servers
         self.virtual = virtual
-        self.wire = Wire(*interface_to(virtual[0]))
+        self.wire = Wire(interface_to(virtual[0]))
         self.names: dict[str, str] = {}
 
-    def poll(self) -> list[Holding]:
+    def poll(self, seconds: float) -> list[Holding]:
         """Query all addresses once. The nodes' own addresses map MAC addresses to names."""
         at = time.monotonic()
-        found = self.wire.ask([*self.servers.values(), *self.virtual], 0.1)
+        found = self.wire.ask([*self.servers.values(), *self.virtual], seconds)
         for name, address in self.servers.items():
             self.names.update(dict.fromkeys(found[address], name))
         return [
@@ -147,10 +149,8 @@ def main() -> None:
     end = time.monotonic() + arguments.seconds
     with arguments.record.open("x", encoding="utf-8") as record:
         while not stopped and time.monotonic() < end:
-            began = time.monotonic()
-            record.writelines(to_line(holding) for holding in watcher.poll())
+            record.writelines(to_line(holding) for holding in watcher.poll(arguments.interval))
             record.flush()
-            time.sleep(max(0.0, began + arguments.interval - time.monotonic()))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import psycopg2
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.vips import gratuitous_arp
 from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import NoAnswerError
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
@@ -189,10 +190,12 @@ def test_the_writer_classifies_each_attempt(
     assert classify(error, sent=asked, still_connected=connected, warnings=warnings) is expected
 
 
-def test_an_arp_reply_is_parsed_and_a_request_is_not() -> None:
-    asked = holders.question(b"\x02\x00\x00\x00\x00\x01", "10.86.0.1", "10.86.0.100")
+def test_only_a_reply_to_an_arp_probe_is_an_answer() -> None:
+    asked = holders.question(b"\x02\x00\x00\x00\x00\x01", "10.86.0.100")
     assert holders.answer(asked) is None
     assert holders.answer(b"short") is None
     parts = list(holders.FRAME.unpack(asked))
-    parts[7], parts[8], parts[9] = holders.REPLY, b"\x02\x00\x00\x00\x00\x11", parts[11]
+    parts[7:] = holders.REPLY, b"\x02\x00\x00\x00\x00\x11", parts[11], parts[8], parts[9]
     assert holders.answer(holders.FRAME.pack(*parts) + b"\x00" * 18) == ("10.86.0.100", "02:00:00:00:00:11")
+    announced = gratuitous_arp("10.86.0.100", "02:00:00:00:00:12")
+    assert [holders.answer(asked[:14] + packet) for packet in announced] == [None, None]
