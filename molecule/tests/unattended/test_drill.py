@@ -33,19 +33,14 @@ def test_a_drill_with_every_fault_passes_and_restores_the_cluster(clients: Clust
     report = report_in(tmp_path)
     assert (report["passed"], report["lost"], report["acknowledged"] > 1000) == (True, 0, True)
     by_name = {one["fault"]: one for one in report["faults"]}
-    assert [name for name in by_name if name != "hang"] == [
-        "switchover",
-        "kill",
-        "stall",
-        "fence_standby",
-        "fence_primary",
-    ]
+    hang = ["hang"] if clients.stack.reads_on_standbys else []  # A shared disk has no write probe.
+    assert list(by_name) == ["switchover", "kill", *hang, "stall", "fence_standby", "fence_primary"]
     moved = {name for name, one in by_name.items() if one["primary_before"] != one["primary_after"]}
     assert {"switchover", "fence_primary"} <= moved <= {"switchover", "kill", "hang", "fence_primary"}
     assert by_name["stall"]["rto_seconds"] >= 1.9, "the stall had no effect"
     assert {"fencing", "promotion", "rejoin"} <= by_name["fence_primary"]["marks"].keys()
     page = browser.shown(next(tmp_path.glob("drill-*.html")))
-    assert ("PASSED" in page["text"], page["plots"]) == (True, 5)
+    assert ("PASSED" in page["text"], page["plots"]) == (True, len(by_name))
     clients.wait_healthy()
     assert clients.must_sql(clients.primary(), LEFT) == "0"
 
@@ -67,7 +62,7 @@ def test_a_drill_needs_the_name_of_a_healthy_cluster(clients: Cluster, tmp_path:
     primary, since = clients.primary(), time.time()
     assert "was not confirmed" in clients.playbooks.run("drill").errors
     assert "was not confirmed" in clients.playbooks.run("drill", pgha_confirm="another").errors
-    assert "5. Fence the primary" in clients.playbooks.must("drill", "--check").output
+    assert "6. Fence the primary" in clients.playbooks.must("drill", "--check").output
     with faults.bmc_blind(primary):
         refused = drill(clients, tmp_path, pgha_status_html=str(tmp_path / "status.html"))
     assert "The drill is refused: The cluster is degraded" in refused.errors
@@ -88,7 +83,8 @@ def test_a_fault_undoes_itself_when_the_controller_is_lost(clients: Cluster, tmp
         else:
             wait_until(lambda: not primary.is_on(), 180, "the primary is off", pause=lambda _seconds: time.sleep(0.01))
     clients.wait_healthy(180)
-    assert (clients.primary().name == primary.name) == (fault == "stall")
+    # A fenced primary that boots within the fence delay stays the primary, so only a stall has one outcome.
+    assert fault != "stall" or clients.primary().name == primary.name
     # Only the scratch database is left, and its role expires.
     assert clients.must_sql(clients.primary(), f"{LEFT} AND rolvaliduntil < now() + interval '25 hours'") == "1"
     clients.must_sql(clients.primary(), "DROP DATABASE pgha_drill WITH (FORCE); DROP ROLE pgha_drill", timeout=60)
