@@ -93,13 +93,17 @@ class LocalPostgres:
         self.must("pg_ctl", "start", "-D", self.data, "-l", self.directory / f"{self.name}.log")
 
     def stop(self) -> None:
-        """Shut it down cleanly."""
+        """Shut it down cleanly. pg_ctl returns once the PID file is gone, which is before the postmaster exits."""
         self.must("pg_ctl", "stop", "-D", self.data, "-m", "fast")
+        self._wait_ended()
+
+    def _wait_ended(self) -> None:
+        wait_until(lambda: not Processes(self.data).all(), 30, "PostgreSQL has ended")
 
     def kill(self) -> None:
         """Kill the postmaster, and wait until its children have ended."""
         os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
-        wait_until(lambda: not Processes(self.data).all(), 30, "PostgreSQL has ended")
+        self._wait_ended()
         # Without an init process to reap it, the postmaster's PID stays in use.
         (self.data / "postmaster.pid").unlink()
         (self.directory / f".s.PGSQL.{self.port}.lock").unlink()
