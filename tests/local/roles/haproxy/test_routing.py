@@ -44,6 +44,20 @@ def new_session_reaches(proxies, port):
         return None
 
 
+def session_on_the_standby(proxies):
+    """Open a read session on n2. After a single slow check, HAProxy rightly sends one to the primary."""
+
+    def opened():
+        session = proxies.connect(READ_PORT)
+        if node_of(session) == "n2":
+            session.rollback()
+            return session
+        session.close()
+        return None
+
+    return wait_until(opened, 30, "a read session reaches the standby")
+
+
 def wait_past_patience(proxies):
     """Wait until HAProxy has asked for twice as many verdicts as it takes to close sessions."""
 
@@ -57,7 +71,7 @@ def wait_past_patience(proxies):
 
 @pytest.mark.parametrize("fault", ["stale", "stopped", "unmanaged"])
 def test_a_monitoring_fault_affects_no_client_until_another_node_is_primary(proxies, fault):
-    with proxies.connect(WRITE_PORT) as writer, proxies.connect(READ_PORT) as reader:
+    with proxies.connect(WRITE_PORT) as writer, session_on_the_standby(proxies) as reader:
         reader.autocommit = True
         wait_until(lambda: "value=<n1>" in proxies.haproxy("get var proc.primary"), 30, "n1 is known as primary")
         for health in proxies.health.values():
@@ -87,7 +101,7 @@ def test_after_a_start_without_any_report_no_node_gets_writes(proxies):
 
 def test_lag_only_diverts_new_sessions(proxies):
     proxies.start("pgpool")
-    with proxies.connect(PORTS["pgpool"]) as writer, proxies.connect(READ_PORT) as reader:
+    with proxies.connect(PORTS["pgpool"]) as writer, session_on_the_standby(proxies) as reader:
         writer.execute("CREATE TABLE lagged ()")
         proxies.health["n2"].report("standby", lag=17 * 2**20)
         wait_past_patience(proxies)
@@ -98,7 +112,7 @@ def test_lag_only_diverts_new_sessions(proxies):
 
 
 def test_sessions_from_before_a_reload_are_closed_with_their_node(proxies):
-    with proxies.connect(WRITE_PORT) as writer, proxies.connect(READ_PORT) as reader:
+    with proxies.connect(WRITE_PORT) as writer, session_on_the_standby(proxies) as reader:
         worker = proxies.haproxy("show info").split("\nPid: ")[1].split()[0]
         proxies.reload("haproxy")
         wait_until(
