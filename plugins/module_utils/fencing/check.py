@@ -119,7 +119,9 @@ def same_hardware(guid: str, hardware: str) -> bool:
 
 def _power(target: Target, status: DeviceStatus) -> Reason:
     if status.power == "off" and target.online:
-        return unsafe("wrong_plug", f"the device reports off, but {target.name} is online: it controls another machine")
+        # The cluster notices a power cut only after some seconds.
+        cause = f"unless {target.name} has just lost power, the device controls another machine"
+        return unsafe("wrong_plug", f"the device reports off, but {target.name} is online: {cause}")
     if status.power == "on" and not target.online:
         return safe("lost_but_on", f"{target.name} is powered on but is not a cluster member")
     if status.power == "off" and target.may_be_suspended:

@@ -146,7 +146,7 @@ def explain(config: NodeConfig, login: Login, error: PghaError) -> Obstacle | No
         and (is_timeout(error) or "FATAL" not in said)
         and ping_tcp(login.address, int(str(port)), 2) in (Answer.NONE, Answer.REFUSED)
     ):
-        fix = f"let the firewall pass TCP from {config.name} to {login.address}, port {port}"
+        fix = f"if {login.node} is up, let the firewall pass TCP from {config.name} to {login.address}, port {port}"
         return Obstacle(login.operation, f"no new connection reaches PostgreSQL {where}", fix)
     cause = f"{login.role} cannot log in {where}: {redacted(said.rpartition(' failed: ')[2], ())[:200]}"
     return Obstacle(login.operation, cause, RECHECK if is_timeout(error) else "")
