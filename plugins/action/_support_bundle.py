@@ -10,6 +10,7 @@ import contextlib
 import datetime
 import io
 import json
+import re
 import tarfile
 import time
 import zlib
@@ -33,6 +34,8 @@ ARGUMENTS = {
 }
 MIN_SECRET = 3
 """Masking anything shorter would only destroy the logs."""
+ORIGIN = re.compile(r"\d{4}-\S+Z \S+ .*?: ")
+"""The time, the host and the source at the start of an entry of the timeline."""
 
 
 def timeline(logs: Mapping[str, list[Any]]) -> str:
@@ -42,6 +45,16 @@ def timeline(logs: Mapping[str, list[Any]]) -> str:
         f"{datetime.datetime.fromtimestamp(at, datetime.UTC):%Y-%m-%dT%H:%M:%S.%f}Z {host} {source}: {text}\n"
         for at, source, text, host in merged
     )
+
+
+def with_origins(entries: str) -> str:
+    """Repeat an entry's origin on its further lines. Mask first: an origin would split a secret that spans lines."""
+    origin, lines = "", []
+    for line in filter(None, entries.splitlines()):
+        found = ORIGIN.match(line)
+        origin = found[0] if found else origin
+        lines.append(f"{line}\n" if found else f"{origin}{line}\n")
+    return "".join(lines)
 
 
 def archive(top: str, texts: Mapping[str, str]) -> bytes:
@@ -100,9 +113,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 found = json.loads(zlib.decompress(base64.b64decode(packed)))
                 texts |= {f"{host}{name}": text for name, text in found["files"].items()}
                 texts[f"{host}/commands.txt"], logs[host] = found["outputs"], found["logs"]
-        texts["timeline.log"] = timeline(logs)
         if not self._task.check_mode:
             clean = {name: redacted(text, secrets) for name, text in texts.items()}
+            clean["timeline.log"] = with_origins(redacted(timeline(logs), secrets))
             path.parent.mkdir(parents=True, exist_ok=True)
             write_atomically(path, archive(path.name.removesuffix(".tar.gz"), clean), 0o600)
         lines = [f"The bundle is {path}. Its logs may quote SQL with your data, so read it before you pass it on."]

@@ -106,11 +106,14 @@ def _time(line: str, now: float) -> tuple[float, str] | None:
 
 
 def entries_of(text: str, source: str, now: float) -> Iterator[Entry]:
-    """Parse a log. A line without a time continues the entry before it."""
-    at = 0.0
+    """Parse a log. A line without a time stays in the entry before it, or a password on that line goes unnoticed."""
+    entries: list[tuple[float, list[str]]] = []
     for line in filter(None, text.splitlines()):
-        at, message = _time(line, now) or (at, line)
-        yield at, source, message
+        if stamped := _time(line, now):
+            entries.append((stamped[0], [stamped[1]]))
+        elif entries:
+            entries[-1][1].append(line)
+    return ((at, source, "\n".join(lines)) for at, lines in entries)
 
 
 def journal_entries(text: str) -> Iterator[Entry]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No secret leaves in a support bundle."""
+"""No secret leaves in a support bundle, and its timeline can be searched line by line."""
 
 import base64
 import json
@@ -10,7 +10,16 @@ import zlib
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.redaction import redacted
+from ansible_collections.pgha.cluster.plugins.module_utils.node.support import entries_of
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate
+
+
+def bundle_of(tmp_path, host, logs):
+    packed = base64.b64encode(zlib.compress(json.dumps({"files": {}, "outputs": "", "logs": logs}).encode())).decode()
+    task = {"pgha.cluster._support_bundle": {"path": str(tmp_path / "b.tar.gz"), "hosts": {"n1": packed}}}
+    evaluate(tmp_path, {"tasks": [task]}, hosts={"n1": host})
+    with tarfile.open(tmp_path / "b.tar.gz") as bundle:
+        return {member.name: bundle.extractfile(member).read().decode() for member in bundle}
 
 
 @pytest.mark.parametrize(
@@ -47,12 +56,26 @@ def test_the_secrets_of_the_inventory_are_masked_even_beside_a_mistake(tmp_path)
         "secrets_values": {"corosync_key": "Hush5"},
     }
     logs = [[2.0, "x", "Hush/1 Hush%2F1 Hush2 https://example.com/Hush3 Hush4 Hush5"], [1.0, "x", "first"]]
-    packed = base64.b64encode(zlib.compress(json.dumps({"files": {}, "outputs": "", "logs": logs}).encode())).decode()
-    task = {"pgha.cluster._support_bundle": {"path": str(tmp_path / "b.tar.gz"), "hosts": {"n1": packed}}}
-    evaluate(tmp_path, {"tasks": [task]}, hosts={"n1": host})
-    with tarfile.open(tmp_path / "b.tar.gz") as bundle:
-        texts = {member.name: bundle.extractfile(member).read().decode() for member in bundle}
+    texts = bundle_of(tmp_path, host, logs)
     assert "Hush" not in "".join(texts.values())
     assert texts["b/timeline.log"].startswith("1970-01-01T00:00:01.000000Z n1 x: first\n")
     assert json.loads(texts["b/n1/inventory.json"])["pgha_backup"]["repository"] == "s3"
     assert (tmp_path / "b.tar.gz").stat().st_mode & 0o777 == 0o600
+
+
+def test_each_line_of_a_long_message_has_its_time_host_and_source(tmp_path):
+    logs = [[1.0, "kernel", "one: a\ntwo\r\n\nthree\n"], [2.0, "x", "four"]]
+    assert bundle_of(tmp_path, {}, logs)["b/timeline.log"].splitlines() == [
+        *(f"1970-01-01T00:00:01.000000Z n1 kernel: {text}" for text in ("one: a", "two", "three")),
+        "1970-01-01T00:00:02.000000Z n1 x: four",
+    ]
+
+
+def test_a_secret_on_the_next_line_of_a_log_is_masked(tmp_path):
+    logs = [
+        *entries_of("1970-01-01 00:00:01 UTC STATEMENT: ALTER ROLE a PASSWORD\n\t'Hush'\n", "postgresql", 9.0),
+        (2.0, "patroni", "superuser:\n  password: Hush"),
+        *((3.0, "x", line) for line in ("-----BEGIN EC " + "PRIVATE KEY-----", "Hush")),
+    ]
+    timeline = bundle_of(tmp_path, {}, logs)["b/timeline.log"]
+    assert "ALTER ROLE" in timeline and "Hush" not in timeline

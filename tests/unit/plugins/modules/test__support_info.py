@@ -18,9 +18,9 @@ NOON = 1_700_049_600.0
 @pytest.mark.parametrize(
     ("stamp", "offset"), [("12:00:00.250 UTC", 0.25), ("12:00:00 GMT", 0), ("14:00:00.5 +02", 0.5)]
 )
-def test_a_continuation_line_has_the_time_of_its_entry(stamp, offset):
+def test_a_continuation_line_stays_in_its_entry(stamp, offset):
     entries = list(support.entries_of(f"2023-11-15 {stamp} [7] ERROR: x\n\tSELECT\n", "pg", NOON))
-    assert entries == [(NOON + offset, "pg", "[7] ERROR: x"), (NOON + offset, "pg", "\tSELECT")]
+    assert entries == [(NOON + offset, "pg", "[7] ERROR: x\n\tSELECT")]
 
 
 def test_a_stamp_without_a_year_is_never_in_the_future():
