@@ -59,6 +59,7 @@ options:
       - /var/lib/dpkg/status
       - /var/lib/dpkg/updates
       - /var/lib/postgresql/.pgpass
+      - /proc/sys/net/ipv4/tcp_retries2
       - /proc/sys/vm/dirty_background_bytes
       - /proc/sys/vm/dirty_bytes
       - /proc/sys/vm/swappiness
@@ -187,6 +188,7 @@ TREES = [
     "/var/lib/dpkg/status",
     "/var/lib/dpkg/updates",
     "/var/lib/postgresql/.pgpass",
+    "/proc/sys/net/ipv4/tcp_retries2",
     "/proc/sys/vm/dirty_background_bytes",
     "/proc/sys/vm/dirty_bytes",
     "/proc/sys/vm/swappiness",

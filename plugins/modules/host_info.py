@@ -96,12 +96,18 @@ networks:
   returned: success
   type: list
   elements: str
+network_settings_writable:
+  description: Whether the kernel's network settings can be changed. A container may have them read-only.
+  returned: success
+  type: bool
+  version_added: 0.4.0
 process_group:
   description: The GID that can see other users' processes (C(hidepid)); empty if every user can.
   returned: success
   type: str
 """
 
+import os
 from pathlib import Path
 from typing import Any
 
@@ -113,6 +119,7 @@ from ..module_utils.common.system.systemd import RELOADED, newer_than, read_unit
 SECONDS = 60
 LINKS = Path("/run/systemd/netif/links")
 """The state files of systemd-networkd, one per interface; empty if it is not running."""
+NETWORK_SETTING = Path("/proc/sys/net/ipv4/tcp_retries2")
 # Exactly what ansible.builtin.apt writes for our roles. Its presence alone proves nothing: container images have it
 # too.
 DENY_ALL_POLICY = "#!/bin/sh\nexit 101\n"
@@ -158,6 +165,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         "barred": interrupted and policy.is_file() and policy.read_text(errors="replace") == DENY_ALL_POLICY,
         "filters": Path(probe[0]).exists() and runner(probe, timeout=SECONDS).rc == 0,
         "networks": _networks(runner, params["moving"]),
+        "network_settings_writable": os.access(NETWORK_SETTING, os.W_OK),
         "process_group": host.sees_processes(Path("/proc/mounts").read_text(encoding="utf-8", errors="replace")),
     }
 

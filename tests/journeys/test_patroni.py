@@ -27,7 +27,11 @@ def test_crash(application):
 
 
 def test_power_cut(cluster, application):
-    steps.must_archive_after_power_cut(application, cluster.lab["vote1"])
+    steps.must_archive_after_power_cut(application, cluster.lab["vote1"], replying=False)
+
+
+def test_power_cut_during_a_reply(cluster, application):
+    steps.must_archive_after_power_cut(application, cluster.lab["vote1"], replying=True)
 
 
 def test_reboots(application):

@@ -79,8 +79,11 @@ def test_a_standby_that_outlasts_its_slot_takes_the_wal_from_the_repository(appl
     with application.step("long outage of the standby") as run, faults.power_cut(run.standby):
         run.writes_return(steps.OUTAGE_SECONDS)
         slot = "CHECKPOINT; SELECT wal_status FROM pg_replication_slots"
+        in_use = "SELECT active FROM pg_replication_slots"
         # Fencing powers it on again. Now that the primary runs without it, its BMC is no longer needed.
         with faults.power_cut_with_bmc(run.standby):
+            # A checkpoint that has to terminate the WAL sender of a dead node can wait 100 s: see docs/limits.md.
+            wait_until(lambda: application.ask(in_use, run.primary) == "f", 60, "the WAL sender has timed out")
             wait_until(lambda: application.ask(slot, run.primary) == "lost", 300, "the slot is invalidated")
     assert "fetched" in run.standby.must("journalctl --no-pager -u pgha-catch-up")
     application.ask("ALTER SYSTEM RESET max_slot_wal_keep_size; ALTER SYSTEM RESET wal_keep_size;")

@@ -180,6 +180,15 @@ def _connection_timeout(tolerance: float) -> int:
     return math.ceil(2 * tolerance + 3)
 
 
+def _tcp_retries(tolerance: float) -> int:
+    """Return ``net.ipv4.tcp_retries2``, which ends a connection with unacknowledged data. Keepalives do not.
+
+    With 8, the least that RFC 1122 recommends, TCP gives up after about 100 s, and retransmits for at least 51 s.
+    One more doubles both. The kernel's default takes 15 minutes.
+    """
+    return 8 if tolerance <= 50 else 9
+
+
 def _conninfo(tolerance: float, detection: float, explicit: Explicit) -> str:
     silence = max(tolerance * 1000 + 3000, detection + 2 * QUORUM_MARGIN_MS)
     sender = explicit.wal_sender_timeout
@@ -290,6 +299,7 @@ def derive(
         services={
             "agent_watchdog_seconds": max(5, math.ceil(tolerance + 1)),
             "keepalived_check_failures": math.ceil(tolerance / 2) + 1,
+            "tcp_retries": _tcp_retries(tolerance),
         },
         warnings=[f"{VARIABLE} is {tolerance:g}, but {one}." for one in shortfalls],
         conflict=_conflict(detection, explicit.wal_sender_timeout) if ordered else "",

@@ -3,6 +3,7 @@
 # [{name, address}]: every host of the cluster.
 host_servers: []
 host_sysctl: {}
+host_failure_tolerance_seconds: 5
 host_time_sync: auto
 # [{name, protocol, ports, sources}]: ports that only these sources may reach. Empty disables the rules.
 host_firewall: []

@@ -15,6 +15,11 @@ argument_specs:
         type: dict
         default: {}
         description: Kernel settings that override this role's defaults.
+      host_failure_tolerance_seconds:
+        type: float
+        default: 5
+        version_added: 0.4.0
+        description: The longest stall that a TCP connection must survive, from 1 to 60. It decides C(net.ipv4.tcp_retries2).
       host_time_sync:
         type: str
         choices: ["auto", "on", "off"]

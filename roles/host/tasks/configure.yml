@@ -28,7 +28,7 @@
           KeepConfiguration=yes
   loop: "{{ __host_info.networks }}"
 
-# A container shares its host's kernel, so these settings are left to the host.
+# A container shares its host's kernel, so only its network settings are its own.
 - name: Apply the kernel settings
   ansible.posix.sysctl:
     name: "{{ item.name }}"
@@ -36,10 +36,12 @@
     # Compare with the running kernel too: an interrupted run may have written only the file.
     sysctl_set: true
     sysctl_file: /etc/sysctl.d/50-pgha.conf
-  loop: "{{ __host_sysctl | combine(host_sysctl) | dict2items(key_name='name', value_name='value') }}"
+  loop: "{{ __host_sysctl | combine(__host_network_sysctl, host_sysctl) | dict2items(key_name='name', value_name='value') }}"
   loop_control:
     label: "{{ item.name }}={{ item.value }}"
-  when: __host_own_kernel
+  when:
+    - __host_own_kernel or (item.name in __host_network_sysctl and __host_info.network_settings_writable)
+    - not ansible_check_mode or 'procps' in host_installed.split()
 
 - name: Enable time synchronisation
   ansible.builtin.systemd_service:

@@ -9,6 +9,9 @@ __host_sysctl:
   # Write back early and steadily. The default lets gigabytes accumulate, and a checkpoint then stalls every commit.
   vm.dirty_background_bytes: "67108864"
   vm.dirty_bytes: "536870912"
+# A connection to a dead node holds its locks until TCP gives up, and not every program can set a timeout on its sockets.
+__host_network_sysctl:
+  net.ipv4.tcp_retries2: "{{ (host_failure_tolerance_seconds | pgha.cluster.timeouts).services.tcp_retries | string }}"
 __host_rules_unit: /etc/systemd/system/pgha-rules.service
 __host_rules_check: "{{ '/usr/sbin/nft --check -f %s' if not ansible_check_mode else '' }}"
 __host_cluster_rules: "{{ host_rules_file | splitext | first }}.d/{{ host_cluster }}.nft"

@@ -198,6 +198,12 @@ VRRP = "112"
 """The IP protocol number."""
 
 
+def _address_set(*servers: Server, also: Sequence[str] = ()) -> str:
+    """Return every address of these nodes as an nftables set."""
+    addresses = [*also, *(address for server in servers for address in server.addresses.values())]
+    return f"{{ {', '.join(addresses)} }}"
+
+
 @contextlib.contextmanager
 def _dropping(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
     """Drop packets on a node that is a container.
@@ -233,8 +239,8 @@ def partitioned(server: Server, *others: Server, also: Sequence[str] = ()) -> It
 
     :param also: further addresses to block, such as VIPs.
     """
-    addresses = ", ".join([*also, *(address for other in others for address in other.addresses.values())])
-    with _dropping(server, ("input", f"ip saddr {{ {addresses} }}"), ("output", f"ip daddr {{ {addresses} }}")):
+    addresses = _address_set(*others, also=also)
+    with _dropping(server, ("input", f"ip saddr {addresses}"), ("output", f"ip daddr {addresses}")):
         yield
 
 
@@ -300,8 +306,15 @@ def network_stall(server: Server, seconds: float) -> None:
 @contextlib.contextmanager
 def deaf_to(server: Server, *others: Server) -> Iterator[None]:
     """Drop the packets from these others to a node, while its own still reach them."""
-    addresses = ", ".join(address for other in others for address in other.addresses.values())
-    with _dropping(server, ("input", f"ip saddr {{ {addresses} }}")):
+    with _dropping(server, ("input", f"ip saddr {_address_set(*others)}")):
+        yield
+
+
+@contextlib.contextmanager
+def acknowledgements_lost(server: Server, sender: Server, port: int) -> Iterator[None]:
+    """Drop a sender's bare TCP acknowledgements to a node's port, so that the node's last reply stays under way."""
+    match = f"ip saddr {_address_set(sender)} tcp dport {port} tcp flags == ack meta length < 100"
+    with _dropping(server, ("input", match)):
         yield
 
 

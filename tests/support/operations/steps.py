@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.readers import DEFAULTS
 
 from ..clients import drivers
 from ..clients.application import SHOP, Application
@@ -22,6 +23,7 @@ from ..servers.lab import Server, wait_until
 from ..servers.reboots import rebooting
 
 OUTAGE_SECONDS = 120
+REPOSITORY_PORT = DEFAULTS["port"]
 STARTED = "SELECT pg_postmaster_start_time()"
 ENTRIES = {
     "write VIP": (5432, True),
@@ -127,28 +129,38 @@ def must_survive_power_cut(application: Application) -> None:
     must_fail_over(application, "power cut", faults.power_cut)
 
 
-def must_archive_after_power_cut(application: Application, repository: Server) -> None:
-    """Cut the primary's power while it holds the archive lock. The next primary must archive before it is back."""
+def must_archive_after_power_cut(application: Application, repository: Server, *, replying: bool) -> None:
+    """Cut the primary's power while it holds the archive lock. The next primary must archive before it is back.
+
+    :param replying: a reply of the repository host is under way, so that it sends no TCP keepalives. That can also
+        happen by chance, so both cases have the same deadline.
+    """
     cluster = application.cluster
     lock = f"flock --nonblock /var/lib/pgha-backup/{cluster.cluster_name}/lock/*-archive.lock true"
+    resending = f"ss -Htno state established sport {REPOSITORY_PORT} | grep -F 'timer:(on'"
     archived = "SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '%s' FROM pg_stat_archiver"
 
     def holds_the_lock(primary: Server) -> bool:
-        primary.ssh("pkill -CONT -f 'archive-push:[l]ocal'")
+        primary.ssh("pkill -CONT -f 'archive-push[:]'")
         application.ask("SELECT pg_switch_wal()", primary)
-        caught = primary.ssh("timeout 5 sh -c \"until pkill -STOP -f 'archive-push:[l]ocal'; do :; done\"")
-        return caught.rc == 0 and repository.ssh(lock).rc == 1
+        # A worker starts once its parent has the lock. Without acknowledgements the parent may not get that far.
+        worker = "timeout 5 sh -c \"until pkill -STOP -f 'archive-push:[l]ocal'; do :; done\""
+        caught = primary.ssh(f"{worker}; pkill -STOP -f 'archive-push:[a]sync'")
+        return caught.rc == 0 and repository.ssh(lock).rc == 1 and (not replying or repository.ssh(resending).rc == 0)
 
     @contextlib.contextmanager
     def fault(primary: Server) -> Iterator[None]:
-        wait_until(lambda: holds_the_lock(primary), 120, "the primary is archiving")
-        with faults.power_cut(primary):
+        with contextlib.ExitStack() as undo:
+            if replying:
+                undo.enter_context(faults.acknowledgements_lost(repository, primary, REPOSITORY_PORT))
+            wait_until(lambda: holds_the_lock(primary), 120, "the primary is archiving")
+            undo.enter_context(faults.power_cut(primary))
             yield
             successor = cluster.other(primary)
             segment = application.ask("SELECT pg_walfile_name(pg_switch_wal())", successor)
-            wait_until(lambda: application.ask(archived % segment, successor) == "t", 90, "the new primary archives")
+            wait_until(lambda: application.ask(archived % segment, successor) == "t", 150, "the new primary archives")
 
-    must_fail_over(application, "power cut", fault)
+    must_fail_over(application, "power cut during a reply" if replying else "power cut", fault)
 
 
 def must_survive_standby_loss(application: Application, name: str, fault: Fault) -> None:

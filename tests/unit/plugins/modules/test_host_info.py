@@ -42,13 +42,16 @@ def look(place: Path, failing: str = "", asks_with: str = "/bin/sh", **more: str
     return host_info.work(given, runner)
 
 
-def test_every_value_is_returned(tmp_path: Path) -> None:
+def test_every_value_is_returned(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(host_info, "NETWORK_SETTING", tmp_path / "tcp_retries2")
     assert look(tmp_path) == {
         "changed": False, "installed": "procps", "running": "a.service", "lists": False, "filters": True,
-        "interrupted": False, "barred": False, "process_group": "", "networks": [],
+        "interrupted": False, "barred": False, "process_group": "", "networks": [], "network_settings_writable": False,
     }  # fmt: skip
     (tmp_path / "mirror_main_binary-amd64_Packages.lz4").touch()
     assert look(tmp_path)["lists"] is True
+    (tmp_path / "tcp_retries2").touch()
+    assert look(tmp_path)["network_settings_writable"] is True
 
 
 @pytest.mark.parametrize(("since", "reload", "running"), [(60, "no", "a.service"), (-60, "no", ""), (60, "yes", "")])

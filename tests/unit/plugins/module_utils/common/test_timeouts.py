@@ -49,6 +49,7 @@ def test_no_timeout_expires_within_the_tolerance(tolerance: float, stack: str) -
         "tcp": standby["tcp_user_timeout"] / 2000,
         "standby's keepalives": standby["keepalives_count"] * standby["keepalives_interval"],
         "server's keepalives": (int(found.postgresql["tcp_keepalives_count"]) - 1) * 2,
+        "last retransmission": 0.2 * (2 ** found.services["tcp_retries"] - 1),
         "shortest Pacemaker operation": 20 + found.pacemaker["extra_seconds"],
         "ping": found.pacemaker["ping_dampen_seconds"] - 3,
         "drbd's requests": 7 * found.drbd["timeout"] / 10,
