@@ -37,6 +37,7 @@ argument_specs:
       etcd_replace_member:
         type: str
         default: ""
+        version_added: 0.4.0
         description: A host whose data is damaged. It is moved aside, and the host joins as a new member. Set it for one run only.
       etcd_tls_renew:
         type: bool

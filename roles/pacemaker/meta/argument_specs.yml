@@ -32,3 +32,4 @@ argument_specs:
         description: The node runs pgha-guard, and needs neither the crm_attribute workaround nor a resident pgha-recall.
         type: bool
         default: false
+        version_added: 0.4.0

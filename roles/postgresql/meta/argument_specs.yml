@@ -90,11 +90,13 @@ argument_specs:
       postgresql_ident:
         type: raw
         default: []
+        version_added: 0.4.0
         description: >-
           User name maps for pg_ident.conf, each with the keys C(map), C(system_user) and C(user). The first one may need a restart.
       postgresql_limits:
         type: raw
         default: {}
+        version_added: 0.4.0
         description: >-
           The limits of PostgreSQL's processes from their next start: C(open_files), and C(locked_memory) as a size or V(unlimited).
       postgresql_socket_users:
