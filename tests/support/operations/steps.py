@@ -133,10 +133,11 @@ def must_archive_after_power_cut(application: Application, repository: Server, *
     """Cut the primary's power while it holds the archive lock. The next primary must archive before it is back.
 
     :param replying: a reply of the repository host is under way, so that it sends no TCP keepalives. That can also
-        happen by chance, so both cases have the same deadline.
+        happen by chance, so the deadline follows what the host's sockets show.
     """
     cluster = application.cluster
-    lock = f"flock --nonblock /var/lib/pgha-backup/{cluster.cluster_name}/lock/*-archive.lock true"
+    # As an argument, a lock file that does not exist would be created.
+    locked = f"flock -n -E 75 0 < /var/lib/pgha-backup/{cluster.cluster_name}/lock/*-archive.lock; test $? = 75"
     resending = f"ss -Htno state established sport {REPOSITORY_PORT} | grep -F 'timer:(on'"
     archived = "SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '%s' FROM pg_stat_archiver"
 
@@ -146,7 +147,7 @@ def must_archive_after_power_cut(application: Application, repository: Server, *
         # A worker starts once its parent has the lock. Without acknowledgements the parent may not get that far.
         worker = "timeout 5 sh -c \"until pkill -STOP -f 'archive-push:[l]ocal'; do :; done\""
         caught = primary.ssh(f"{worker}; pkill -STOP -f 'archive-push:[a]sync'")
-        return caught.rc == 0 and repository.ssh(lock).rc == 1 and (not replying or repository.ssh(resending).rc == 0)
+        return caught.rc == 0 and repository.ssh(locked).rc == 0 and (not replying or repository.ssh(resending).rc == 0)
 
     @contextlib.contextmanager
     def fault(primary: Server) -> Iterator[None]:
@@ -156,9 +157,11 @@ def must_archive_after_power_cut(application: Application, repository: Server, *
             wait_until(lambda: holds_the_lock(primary), 120, "the primary is archiving")
             undo.enter_context(faults.power_cut(primary))
             yield
+            seconds = 110 if repository.ssh(resending).rc == 0 else 30
+            wait_until(lambda: repository.ssh(locked).rc == 1, seconds, "the dead primary's lock has ended")
             successor = cluster.other(primary)
             segment = application.ask("SELECT pg_walfile_name(pg_switch_wal())", successor)
-            wait_until(lambda: application.ask(archived % segment, successor) == "t", 150, "the new primary archives")
+            wait_until(lambda: application.ask(archived % segment, successor) == "t", 90, "the new primary archives")
 
     must_fail_over(application, "power cut during a reply" if replying else "power cut", fault)
 
