@@ -730,3 +730,279 @@ releases:
           name: tls_names
           namespace: null
     release_date: '2027-01-02'
+  0.4.0:
+    changes:
+      breaking_changes:
+        - standby cluster - if you migrated with 0.3.0 from a foreign source that
+          was restarted before the promotion, look for lost rows. Without starting
+          the old source, run ``pg_controldata <its data directory>``. On the new
+          primary, run ``cat <data directory>/pg_wal/*.history``, where the line that
+          begins with the source's ``TimeLineID`` has the switch point. Nothing was
+          lost if the source's state is ``shut down`` and its ``Latest checkpoint
+          location`` is lower than the switch point. Otherwise keep its data, list
+          the later commits with ``pg_waldump -p <its pg_wal> -t <TimeLineID> -s <switch
+          point> -r Transaction``, and copy their rows over.
+        - standby cluster - if you migrated with 0.3.0, check the text indexes. A
+          source without collation versions, such as one on Alpine Linux, was accepted
+          although it may sort differently. Run ``ansible-playbook pgha.cluster.verify_data``.
+          If it finds a damaged index, or the source ran on musl, run ``reindexdb
+          --all --concurrently``, remove the duplicates that it reports, and reload
+          tables that are partitioned by a text range. A copy that is not promoted
+          yet is checked by the next deploy. If its collations differ, give ``pgha_accept=collation_mismatch``
+          once more, to that deploy or to the promotion.
+        - standby cluster - if you migrated with 0.3.0, compare the settings. The
+          list of those that end with the promotion left out ``search_path``, ``DateStyle``,
+          ``default_transaction_isolation``, ``statement_timeout``, ``work_mem`` and
+          others. On the old source, run ``grep -hE '^\s*\w' postgresql.conf conf.d/*.conf
+          postgresql.auto.conf`` with its paths, read ``postmaster.opts``, and add
+          what is missing to ``pgha_postgresql_settings``.
+        - subscriptions - after a promotion with ``data_loss``, a failover with ``pgha_accept_loss``
+          or a restore by 0.3.0 or earlier, run ``SELECT subname FROM pg_subscription``.
+          Each may have skipped rows. Run ``DROP SUBSCRIPTION``, ``TRUNCATE`` its
+          tables, and run ``CREATE SUBSCRIPTION ... WITH (synchronous_commit = on)``.
+      bugfixes:
+        - A deploy installs ``logrotate``. On a minimal Debian no log was rotated.
+        - A deploy issues a certificate again if its key is missing or does not belong
+          to it.
+        - A deploy refuses by name to change ``pgha_stack``, ``pgha_cluster_name``,
+          ``pgha_storage``, the name of a node, or the encryption of the backup repository.
+        - A deploy sizes the settings again if a node no longer has the memory for
+          them.
+        - A full disk under the state directory no longer prevents a failover.
+        - A plain ``kill`` of the postmaster no longer leaves it refusing connections
+          for ever.
+        - A rebuild moves the remains of a deleted data directory aside, and no longer
+          refuses them.
+        - A secrets file of another cluster, an outdated or edited one, and a missing
+          one are refused before any host is changed. Such a file replaced the passwords,
+          the certificates and the key of the backup repository. To set passwords
+          of your own, or to undo a rotation, add ``-e pgha_accept=new_passwords``.
+        - A standby starts with the limits that its WAL needs. One with a lower ``max_connections``
+          than its primary could not be promoted.
+        - On ``pacemaker`` with two nodes, a standby that wins the election and dies
+          before its promotion gives way to the old primary.
+        - On ``pacemaker``, a query that blocks replay no longer makes an election
+          fail.
+        - Playbooks treat a node that accepts the SSH login and then hangs as unreachable
+          after 20 s. They waited for ever.
+        - The cluster's roles no longer depend on the privileges of ``PUBLIC``. A
+          deploy removes their expiry dates and connection limits, and corrects the
+          mode of the data directory.
+        - The deploy of a stopped ``pacemaker`` cluster no longer refuses an ``ALTER
+          SYSTEM`` setting with which the cluster was running.
+        - The slot of an absent standby is dropped before it fills the primary's disk.
+        - '``pgha-agent`` promotes a standby even if its own role has been locked.'
+        - backups - a primary that lost its power while it archived could keep the
+          new primary from archiving to a repository host for 15 minutes. It is now
+          about 100 s.
+        - backups - a restore or verification that is ended for lack of disk space
+          also ends pgBackRest's workers. They kept writing, and part of the copy
+          stayed on the disk.
+        - fence_check - a fence test or a drill under Pacemaker no longer times out
+          when the fenced node reboots within seconds.
+        - keepalived, vote - on a standby cluster ``pgha-agent`` used a quarter of
+          a core or more.
+        - pacemaker - a checkpointer that was stopped counted as proof that commits
+          wait for the standby.
+        - pacemaker - a primary whose ``/var/lib/pgha-guard/record.json`` was missing,
+          damaged or older turned synchronous replication off, and its standby could
+          be promoted without the later commits. The setting now stays, and the file
+          is restored.
+        - pacemaker - the resource agent started a data directory whose rewind had
+          been interrupted.
+        - pacemaker - with three or more nodes, a failover could lose commits that
+          a standby had confirmed after its ``pgha-guard`` had missed a restart of
+          the primary. A node that lost power during its promotion could be promoted
+          after a later election.
+        - pacemaker - with two nodes and a witness, a standby whose cluster tools
+          were slow could miss its loss of quorum, and be promoted without commits.
+          Its admission now expires unless Corosync confirms the quorum. When a standby
+          is lost, commits wait until it is fenced or that time has passed, which
+          is up to 8 s longer by default.
+        - patroni - a first deploy or a restore on fast servers no longer fails with
+          "Patroni does not answer GET /config".
+        - pgha-agent - a node that had lost ``etcd.json`` trusted an etcd that was
+          rolled back.
+        - pgha-agent - an older or foreign state file could turn synchronous replication
+          off for an admitted standby, promote a standby beside its primary, or let
+          a replaced primary start. Such a file, and a damaged one, is now repaired
+          or disregarded; see the limits for what remains.
+        - pgha-agent - with etcd, a replaced primary could continue without the new
+          primary's commits if that node had lost its state file.
+        - promote_cluster - a forced promotion states the loss if a surviving standby's
+          WAL cannot be fetched, and goes ahead.
+        - promote_cluster - a planned move failed halfway if a node of the source
+          stopped before it had answered the request to hand over.
+        - promote_cluster - a source that refuses the login, or still streams, no
+          longer counts as down.
+        - promote_cluster - an earlier shutdown of a foreign source passed as proof
+          that no commit is lost. Only a shutdown that the playbook has watched counts,
+          or the control data in ``pgha_source_control_data``.
+        - promote_cluster - on PostgreSQL 17 and later, every promotion failed with
+          "Recovery could not be ended", after the source had stopped.
+        - promote_cluster, failover, restore - logical subscriptions continued after
+          lost commits, and skipped their rows. They are now disabled and reported.
+        - rebuild_standby - a node of a standby cluster with commits that its source
+          lacks is moved aside and cloned, and never rewinds itself. ``pgha_accept=data_loss``
+          has it rewound.
+        - rejoin - an unreadable record of the attempts is reported, and leaves the
+          node to the operator.
+        - stack_drbd - a node that starts the service right after its boot keeps it.
+          It used to lose it to the other node, whose ping result Pacemaker already
+          had, which cost a second outage.
+        - stack_drbd - an NFS server with several exports or client networks leaves
+          a node that reaches none of ``pgha_ping_targets``.
+        - standby cluster - ``pgha-site`` rebuilds a lost or damaged state file.
+        - standby cluster - a node keeps following after the source has raised ``max_connections``
+          or a related limit.
+        - standby cluster - a primary that could not write the state of ``pgha-site``
+          was not stopped after the other site had been promoted.
+        - standby cluster - an unknown collation version counted as an equal one.
+          The text indexes are now scanned on the copy. A node that fails is promoted
+          only with ``pgha_accept=collation_mismatch``, and the promotion names the
+          indexes to rebuild.
+        - standby cluster - the deploy lists the source's settings that its own sessions
+          override, and says what it could not read. It refuses a source whose replication
+          origins or WAL segment size would crash the standby.
+        - standby cluster - with ``apply_delay``, WAL keeps arriving after a broken
+          stream or a restart, and the node with the most WAL is promoted.
+        - status - an interrupted major upgrade is reported as ``upgrade_incomplete``,
+          also when maintenance mode has been ended.
+        - status - in the seconds after a power cut, it no longer states as a fact
+          that the fence device controls another machine, or that a firewall is closed.
+        - status - on ``drbd``, a passive node on which the service has just crashed
+          is reported as ``resource_failed``, and the cluster as not redundant.
+        - status - the reason of a failed Pacemaker action no longer contains XML
+          entities such as ``&apos;``.
+        - support_bundle - each line of a journal message with several lines now has
+          its time, host and source in ``timeline.log``.
+        - switchover - a primary that is paused or in maintenance mode is refused
+          before PgBouncer is paused.
+        - switchover - naming one of two primaries as the target is refused, and no
+          longer reported as done.
+        - switchover - on ``pacemaker`` the primary waits for a standby that lags
+          after its checkpoint, and no longer gives up at once.
+        - systemd no longer stops Pacemaker or Patroni when the OOM killer takes a
+          backend, and waits for the mount of ``postgresql_wal_directory``.
+      major_changes:
+        - Each node rehearses what its next promotion, restart, reboot and rejoin
+          need. A failure is a finding, an alert and a metric, and makes a switchover
+          or rolling restart refuse. Status says "redundant" only if a failover would
+          work, which includes the primary's fence device.
+        - On ``pacemaker``, ``keepalived`` and ``vote``, a primary that makes no progress
+          for the failure tolerance plus 10 s is replaced, even if it cannot stop
+          itself. If snapshots freeze your disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
+        - '``pgha_backup.second`` adds a second backup repository, with its own key,
+          retention and verification.'
+        - '``pgha_copy_of`` starts a new cluster from another''s backup, with its
+          subscriptions and scheduled jobs turned off.'
+        - '``pgha_standby_of`` with ``method: logical`` moves a database to another
+          PostgreSQL or Debian release. ``promote_cluster.yml`` compares all tables,
+          switches, and leads back; ``end_move.yml`` ends or abandons the move.'
+        - '``recover_data.yml`` gets a database or some of its tables back into a
+          new database or a dump file, while the cluster keeps running. ``find_transactions.yml``
+          finds the drop or the large change in the archived WAL.'
+      minor_changes:
+        - A first deploy makes about half as many remote calls, and installs the packages
+          of a new host in one transaction. Only sbd, packages from PGDG, the locales
+          and the pgBackRest that reads another site's repository follow later. With
+          ``pgha_service``, each role installs its own.
+        - A host of a ZooKeeper ensemble can get a new address.
+        - A rolling restart lowers ``max_connections`` and the related limits, with
+          one restart of the primary.
+        - An ``ALTER SYSTEM`` of a replication setting is undone, with the event ``settings_repaired``.
+        - Corosync sends packets of at most 1280 bytes, so a link that drops larger
+          ones no longer stalls the cluster. If a link between your nodes has a smaller
+          MTU, set ``totem.knet_mtu`` in ``corosync_settings`` before the deploy.
+        - For the standby's write probe, the replication role may connect from the
+          nodes to the database ``postgres``. ``pgha-agent`` has ``CAP_KILL``.
+        - Status quotes the cause of a failure from the server log, estimates the
+          replay time of a promotion, and warns before transaction IDs run out.
+        - Status, ``pgha why``, alerts and metrics name hung and failing disks, suspended
+          processes and slow commits. Status also watches the space for state and
+          logs, and warns of moved-aside data.
+        - The drill has the fault ``hang``, and runs it by default where the stack
+          detects it.
+        - The lab's command ``server`` makes disks, processes, links, memory and clocks
+          sick, and ``make bench-faults`` measures the outages.
+        - The new service ``pgha-pgbouncer-expiry`` resumes the collection's PgBouncer
+          after a pause of 100 s, also after one by hand.
+        - The playbook ``recover_secrets`` rebuilds a lost secrets file from the hosts.
+        - The private playbooks are in ``playbooks/private``. ``playbook_dir`` therefore
+          differs between the plays of a run, and the inventory check warns about
+          a variable that uses it. Keep ``group_vars`` and ``host_vars`` beside the
+          inventory, and not in ``playbooks``.
+        - '``make bench-busy`` measures every stack and Patroni under load, and generates
+          the tables of the manual. ``make bench-compare`` is another name for it.'
+        - '``make bench-large`` measures failover, rejoin, clone, backup and restore
+          at up to 20 GB.'
+        - '``postgresql_ident`` sets user name maps, and ``postgresql_limits`` the
+          open files and locked memory of PostgreSQL.'
+        - '``upgrade.yml`` pauses PgBouncer, so that its clients in transaction mode
+          wait and get no error.'
+        - drill - on a standby cluster it rehearses a takeover on one node, which
+          ``pgha_drill_hold`` keeps writable for your own tests.
+        - etcd - ``etcd_replace_member`` replaces a member whose data is damaged.
+        - host - sets ``net.ipv4.tcp_retries2`` to 8 on every host, or to 9 with a
+          failure tolerance above 50 s. TCP then gives up on a dead peer after about
+          100 s or 200 s. Run ``deploy.yml`` to apply it. To keep a value of your
+          own, put it in ``host_sysctl``.
+        - keepalived, vote - the primary creates the slot of a running standby again
+          if it was dropped.
+        - make - ``make unit`` runs only the tests that start no process, and ``make
+          local`` the others.
+        - pacemaker - ``pgha-guard`` does the work of ``pgha-watch`` and ``pgha-recall``,
+          and logs it. The deploy removes ``pgha-watch.service``, so take it out of
+          your monitoring. A new cluster no longer diverts ``crm_attribute``.
+        - pacemaker - the primary makes a test commit every 5 s, and fails over when
+          one hangs for 60 s.
+        - pgha - ``pgha why`` explains the role of a node and names the next command.
+          ``pgha switchover`` switches over from any node, with the refusals and the
+          PgBouncer pause of the playbook. Both use TCP port 5481 (``pgha_control_port``)
+          between the nodes; open it in a firewall of your own.
+        - pgha-agent - ``pgha-agent forget`` gives up a node's term. Status and the
+          runbooks advise it in place of deleting the state file.
+        - pgha-observer - a hanging disk, query or cluster manager no longer delays
+          the alerts. It and ``pgha-health`` use less CPU on an idle node.
+        - remove_cluster - with ``pgha_accept=data_loss``, it resets a stopped ``drbd``
+          cluster whose disks are lost.
+        - status - ``sites_diverged`` shows what each site alone has. ``promote_cluster.yml
+          -e pgha_accept=peer_data_loss`` keeps the site that has stopped.
+      release_summary: A primary that hangs is replaced like one that has died, and
+        each node rehearses what its next promotion needs. ``pgha why`` and ``pgha
+        switchover`` work on any node, without Ansible. ``recover_data.yml`` gets
+        a table back while the cluster runs, and a logical move leads to a new PostgreSQL
+        or Debian release and back. Several ways to lose a commit in a failover are
+        fixed, most of them on ``pacemaker``. If you migrated with 0.3.0 or have subscriptions,
+        do the checks under "Breaking Changes". A cluster of any earlier release is
+        upgraded by a deploy under load; read ``docs/guides/upgrade.md`` first.
+      security_fixes:
+        - support_bundle - a password on the line after ``PASSWORD`` in a logged statement
+          is now masked. Only passwords that are in neither the inventory nor the
+          secrets file were affected.
+    fragments:
+      - 0.4.0.yml
+      - agent-state.yml
+      - benchmarks.yml
+      - copy-workers.yml
+      - drbd-connectivity.yml
+      - fence-test.yml
+      - fewer-calls.yml
+      - identity.yml
+      - logical-move.yml
+      - lost-disks.yml
+      - migrated-data.yml
+      - node-runtime.yml
+      - observer-workers.yml
+      - patroni-first-deploy.yml
+      - pgha-why-switchover.yml
+      - power-cut-advice.yml
+      - recover-data.yml
+      - rehearsal.yml
+      - resource-agent-evidence.yml
+      - second-site.yml
+      - sick-node.yml
+      - status-findings.yml
+      - support-bundle-lines.yml
+      - tcp-retries.yml
+    release_date: '2027-01-05'
