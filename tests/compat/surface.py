@@ -254,6 +254,7 @@ SNAPSHOTS = {
     "format-1": (releases.FORMAT_1, [*_SINCE_FORMAT_1]),
     "0.2.0": (releases.RELEASE_0_2_0, [*PARTS]),
     "0.3.0": (releases.RELEASE_0_3_0, [*PARTS]),
+    "0.4.0": (releases.RELEASE_0_4_0, [*PARTS]),
 }
 """The commit and the parts of each snapshot, by the name of its file."""
 

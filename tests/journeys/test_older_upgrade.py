@@ -1,25 +1,36 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A busy cluster that 0.2.0 has deployed, with proxies and backups, takes this tree without interruption."""
+"""A busy cluster that an older release has deployed, with proxies and backups, takes this tree uninterrupted."""
+
+import contextlib
 
 import psycopg
 import pytest
 from ansible_collections.pgha.cluster.tests.support.operations import releases, steps, upgrades
 
+COMMITS = {"0.2.0": releases.RELEASE_0_2_0, "0.3.0": releases.RELEASE_0_3_0}
+
+
+@pytest.fixture(scope="module", params=COMMITS)
+def release(request):
+    return request.param
+
 
 @pytest.fixture(scope="module")
-def example(tmp_path_factory):
-    return upgrades.example_of(releases.RELEASE_0_2_0, tmp_path_factory.mktemp("release"), "jolder", "10.193")
+def example(release, tmp_path_factory):
+    return upgrades.example_of(COMMITS[release], tmp_path_factory.mktemp("release"), "jolder", "10.193")
 
 
 def test_the_release_deploys_and_takes_a_backup(application, example):
     upgrades.must_deploy_the_release(application, example)
 
 
-def test_other_secrets_and_another_stack_are_refused(cluster, tmp_path):
+def test_other_secrets_and_another_identity_are_refused(cluster, tmp_path):
     upgrades.must_refuse_other_secrets(cluster, tmp_path, "deploy")
     upgrades.must_refuse(cluster, "was deployed with vote", "deploy", pgha_stack="pacemaker")
+    upgrades.must_refuse(cluster, "pgha_cluster_name is billing", "deploy", pgha_cluster_name="billing")
+    upgrades.must_refuse(cluster, "pgha_backup.encrypt is false", "deploy", pgha_backup={"repository": "host"})
 
 
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
@@ -31,9 +42,10 @@ def test_another_deploy_changes_nothing(cluster):
     assert not again.changed, again.changes
 
 
-def test_pgbouncer_stays_in_transaction_mode_without_its_schema_and_shares_no_statement(application):
+def test_pgbouncer_keeps_its_pool_mode_without_its_schema_and_shares_no_statement(application, release):
     assert application.ask("SELECT to_regnamespace('pgha_proxy') IS NULL") == "t"
-    with pytest.raises(psycopg.errors.InvalidSqlStatementName):
+    in_transaction_mode = release == "0.2.0"
+    with pytest.raises(psycopg.errors.InvalidSqlStatementName) if in_transaction_mode else contextlib.nullcontext():
         steps.must_serve_driver(application, "psycopg", "PgBouncer")
 
 

@@ -11,7 +11,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 @pytest.fixture(scope="module")
 def example(tmp_path_factory):
-    return upgrades.example_of(releases.RELEASE_0_3_0, tmp_path_factory.mktemp("release"), "jrelease", "10.157")
+    return upgrades.example_of(releases.RELEASE_0_4_0, tmp_path_factory.mktemp("release"), "jrelease", "10.157")
 
 
 def test_the_release_deploys_and_takes_a_backup(application, example):
