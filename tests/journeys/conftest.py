@@ -37,9 +37,9 @@ def cluster(example: Example) -> Iterator[ExampleCluster]:
 
 
 @pytest.fixture(scope="module")
-def application(cluster: ExampleCluster) -> Iterator[Application]:
-    """The application, which the journey starts after its deploy."""
-    with application_on(cluster) as application:
+def application(request: pytest.FixtureRequest, cluster: ExampleCluster) -> Iterator[Application]:
+    """The application, which the journey starts after its deploy. With UNTIDY, it has its untidy database."""
+    with application_on(cluster, untidy=getattr(request.module, "UNTIDY", False)) as application:
         APPLICATIONS.append(application)
         yield application
 

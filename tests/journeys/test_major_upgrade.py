@@ -8,6 +8,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, COMPANY_NAMES, Example
 
 EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,), COMPANY_NAMES)
+UNTIDY = True
 OLD_PACKAGES = (
     "cd /etc/apt && sed -n '1s/trixie/bookworm/w sources.list.d/previous.list' sources.list && apt-get -qq update"
 )
@@ -30,6 +31,8 @@ def test_deploy(cluster, application):
 
 def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, application):
     cluster.declare("version", {"postgresql_version": 17})
+    assert "subscription_reset" in cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name).errors
+    cluster.playbooks.variables["pgha_accept"] = "subscription_reset"
     standby = cluster.other(cluster.primary())
     application.ask("ALTER SYSTEM SET vacuum_defer_cleanup_age = 0", standby)
     refused = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
@@ -58,6 +61,15 @@ def test_upgrade(cluster, application):
     assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
     for server in cluster.servers():
         assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]
+    del cluster.playbooks.variables["pgha_accept"]
+    application.must_answer_as_before()
+
+
+def test_the_subscription_is_copied_again_as_the_guide_says(application):
+    application.ask_legacy(
+        "TRUNCATE rates; ALTER SUBSCRIPTION rates ENABLE; ALTER SUBSCRIPTION rates REFRESH PUBLICATION"
+    )
+    application.office.must_deliver(application.ask_legacy)
 
 
 def test_crash(application):

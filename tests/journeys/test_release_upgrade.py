@@ -8,6 +8,8 @@ from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import releases, steps, upgrades
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
+UNTIDY = True
+
 
 @pytest.fixture(scope="module")
 def example(tmp_path_factory):

@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 EXAMPLE = Example("vote", "jsitemixa", "10.195")
 SECOND = Example("pacemaker", "jsitemixb", "10.196")
+UNTIDY = True
 TABLES = "SELECT string_agg(relname, ' ') FROM pg_class WHERE relname ~ '^only_'"
 
 
@@ -25,6 +26,7 @@ def test_deploy(sites):
     sites.must_deploy()
     must_follow(sites.standby, sites.primary)
     must_be_standby_cluster(sites.standby)
+    sites.application.must_answer_as_before(sites.standby)
 
 
 def test_a_drill_is_held_and_undone_while_production_writes(sites):
@@ -60,6 +62,8 @@ def test_a_handover_that_dies_between_the_standby_and_the_primary_is_completed(s
     assert site_of(released)["phase"] == "following"
     assert "promotion_incomplete" in sites.primary.finding_codes() & standby.finding_codes()
     sites.must_move("completed")
+    sites.application.must_answer_as_before()
+    sites.application.office.must_deliver(sites.application.ask_legacy)
 
 
 def test_production_is_kept_after_the_other_site_was_promoted_behind_a_cut_link(sites):

@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.examples import BACK
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS), disks=("/var",))
+UNTIDY = True
 MAX_REMOTE_CALLS = 120
 
 
@@ -99,6 +100,8 @@ def test_restore_to_the_time_before_a_mistake(cluster, application):
     assert before < missing[0].ended and missing[-1].started < ended
     assert not [number for number in rows if missing[0].number < number < missing[-1].number]
     traffic.check_guarantees([*rows, *(commit.number for commit in missing)], {cluster.read})
+    assert application.ask_legacy("SELECT subenabled FROM pg_subscription") == "f"
+    application.office.resynchronise(application.ask_legacy)
 
 
 def test_nothing_is_lost_or_damaged(application):

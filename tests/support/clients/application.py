@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import subprocess
 import time
@@ -22,7 +23,7 @@ from ..servers.cluster import NEWEST_PSQL
 from ..servers.drbd import disk_state
 from ..servers.examples import SHOP, ExampleCluster
 from ..servers.lab import Server, patient, wait_until
-from . import load
+from . import legacy, load
 
 SCALE = 15
 LONG_SECONDS = 900
@@ -56,9 +57,12 @@ class Application:
 
     :ivar faults: the measurements of its steps.
     :ivar hosts: where its clients look for the primary, if not only in its cluster.
+    :ivar office: the server that its untidy database depends on; None if it has no such database.
+    :ivar answers: what the queries of that database must return.
     """
 
-    def __init__(self, cluster: ExampleCluster) -> None:
+    def __init__(self, cluster: ExampleCluster, office: legacy.HeadOffice | None = None) -> None:
+        self.office, self.answers = office, {}
         self.notes: list[str] = []
         self.cluster, self.hosts = cluster, ""
         self.faults = FaultLog(cluster.work / "faults.json")
@@ -75,12 +79,17 @@ class Application:
     @property
     def variables(self) -> dict[str, Any]:
         """What it needs in the inventory."""
-        return {
+        variables = {
             "pgha_users": [{"name": SHOP, "password": "{{ vault_shop_password }}"}],
             "pgha_databases": [{"name": SHOP, "owner": SHOP}],
             "pgha_postgresql_settings": {"shared_preload_libraries": "pg_stat_statements"},
             "postgresql_tablespace_directories": [self.tablespace] if self.cluster.stack.reads_on_standbys else [],
         }
+        if self.office:
+            variables["pgha_databases"].append({"name": legacy.LEGACY, "owner": SHOP})
+            variables["pgha_postgresql_settings"] |= legacy.SETTINGS
+            variables["postgresql_extra_packages"] = [legacy.PACKAGE]
+        return variables
 
     def login(self, port: int) -> Login:
         """Return its login on a port."""
@@ -111,6 +120,17 @@ class Application:
         """Run SQL in its database as postgres, by default on the primary."""
         return self.cluster.must_sql(server or self.cluster.primary(), statement, SHOP, timeout=LONG_SECONDS)
 
+    def ask_legacy(self, statement: str, server: Server | None = None) -> str:
+        """Run SQL in its untidy database as postgres, by default on the primary."""
+        return self.cluster.must_sql(server or self.cluster.primary(), statement, legacy.LEGACY, timeout=LONG_SECONDS)
+
+    def must_answer_as_before(self, cluster: ExampleCluster | None = None) -> None:
+        """Compare what the untidy database returns on each node, by default of its own cluster."""
+        cluster = cluster or self.cluster
+        for server in cluster.servers():
+            found = legacy.answers(lambda sql, s=server: cluster.must_sql(s, sql, legacy.LEGACY, timeout=LONG_SECONDS))
+            assert found == self.answers, server.name
+
     def start(self) -> None:
         """Create its data on the deployed cluster, and start its load."""
         for server in self._holders():
@@ -122,6 +142,10 @@ class Application:
         )
         self._client("pgbench", "--initialize", "--init-steps=dtGvp", f"--scale={SCALE}")
         self._client("psql", "-Xq", "--set=ON_ERROR_STOP=1", f"--file={load.SCRIPTS / 'schema.sql'}")
+        if self.office:
+            ask = functools.partial(self.ask_legacy, server=self.cluster.primary())
+            self.office.create_legacy(ask)
+            self.answers = legacy.answers(ask)
         self.resume()
 
     def resume(self) -> None:
@@ -194,6 +218,12 @@ class Application:
         assert f"pgbench_accounts|{SCALE * 100_000}|" in first, first
         for server, contents in zip(servers[1:], others, strict=True):
             assert contents == first, f"{servers[0].name} has\n{first}\nbut {server.name} has\n{contents}"
+        if self.office:
+            self.must_answer_as_before()
+            assert self.ask_legacy(legacy.FOREIGN_ROWS, primary) == "3"
+            assert "REFRESH MATERIALIZED VIEW" in self.ask_legacy(legacy.JOBS, primary)
+            if self.office.subscribed:
+                self.office.must_deliver(functools.partial(self.ask_legacy, server=primary))
 
     def wal_rate(self, seconds: float = 10) -> float:
         """Return the MB of WAL that the primary writes per second, measured for this long."""
@@ -203,13 +233,17 @@ class Application:
 
 
 @contextlib.contextmanager
-def application_on(cluster: ExampleCluster) -> Iterator[Application]:
-    """Provide the application, not yet started, and stop its load afterwards."""
-    application = Application(cluster)
-    try:
-        yield application
-    finally:
-        application.stop()
+def application_on(cluster: ExampleCluster, *, untidy: bool = False) -> Iterator[Application]:
+    """Provide the application, not yet started, and stop its load afterwards.
+
+    :param untidy: it also has the database of ``legacy.sql``.
+    """
+    with legacy.head_office(f"{cluster.prefix}.0.1") if untidy else contextlib.nullcontext() as office:
+        application = Application(cluster, office)
+        try:
+            yield application
+        finally:
+            application.stop()
 
 
 def must_deploy_and_start(application: Application) -> None:

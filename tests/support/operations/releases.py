@@ -15,7 +15,7 @@ from .playbooks import PROJECT, Playbooks
 FORMAT_1 = "e79d2bc0d9a26cf0a0ae60892201e1377cac78c5"
 RELEASE_0_2_0 = "6ad6f3f7c79e115f76b0befeb12f825c63d1e30e"
 RELEASE_0_3_0 = "fccbf21790a669bb404adee6ba5491d99eed7046"
-RELEASE_0_4_0 = "d893cbc268a19b1d4a2b8d76c3f1cd13aa5d6f56"
+RELEASE_0_4_0 = "c20107d5f43b3f77c638220713768866bda075a0"
 
 
 class HistoryError(Exception):
