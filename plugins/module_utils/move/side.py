@@ -60,6 +60,8 @@ class Record:
     :ivar different: on the subscriber, those whose last comparison has found a difference.
     :ivar accepted: what the operator has agreed to.
     :ivar ended: only the roles are left to drop.
+    :ivar tentative: on the publisher, the databases to release if their first copy fails.
+    :ivar roles: for the OID of each role that was carried over to this side, its OID on the other.
     """
 
     term: int = 0
@@ -72,6 +74,8 @@ class Record:
     different: list[str] = field(default_factory=list)
     accepted: list[str] = field(default_factory=list)
     ended: bool = False
+    tentative: list[str] = field(default_factory=list)
+    roles: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, comment: str | None) -> Record:

@@ -8,7 +8,17 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import re
+
+QUOTE_ALL = "SET LOCAL quote_all_identifiers = on;"
+"""Begins a query that prints names for another version of PostgreSQL, which has other keywords."""
+
 
 def quoted(name: str) -> str:
     """Return a name as an SQL identifier."""
     return '"' + name.replace('"', '""') + '"'
+
+
+def plain(text: str) -> str:
+    """Return printed names without the quotes that only a keyword needs, to show them or to compare them."""
+    return re.sub(r'"([a-z_][a-z0-9_]*)"', r"\1", text)
