@@ -1,11 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the inventory and the secrets file with what ``_identity_info`` has read, or rebuilds the file from it."""
+"""Compares the inventory and the secrets file with what ``_identity_info`` has read, or writes the file."""
 
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -23,9 +24,9 @@ from ..module_utils.stacks.installed import BACKUP_KEYS, Installed
 from ..plugin_utils import secrets_file
 
 ARGUMENTS = {
-    "state": {"type": "str", "choices": ["checked", "recovered"], "default": "checked"},
+    "state": {"type": "str", "choices": ["checked", "recovered", "stored"], "default": "checked"},
     "path": {"type": "str", "required": True},
-    "hosts": {"type": "list", "elements": "str", "required": True},
+    "hosts": {"type": "list", "elements": "str", "default": []},
 }
 
 
@@ -44,13 +45,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     _requires_connection = False
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Check or recover."""
+        """Check, recover or store."""
         super().run(tmp, task_vars)
         _validation, arguments = self.validate_argument_spec(ARGUMENTS)
         hostvars = (task_vars or {})["hostvars"]
         names = [as_in_inventory(name.lower(), hostvars) for name in arguments["hosts"]]
         work = self._recover if arguments["state"] == "recovered" else self._check
         try:
+            if arguments["state"] == "stored":
+                return self._store(Path(arguments["path"]).expanduser())
             return work({name: _installed(hostvars, name) for name in names}, Path(arguments["path"]))
         except PghaError as error:
             return {"failed": True, **error.as_result()}
@@ -59,6 +62,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _value(self, expression: str) -> Any:
         return self._templar.evaluate_expression(trust_as_template(expression))
+
+    def _store(self, path: Path) -> dict[str, Any]:
+        if path.is_file():
+            # A read-only checkout or a mounted secret must not block an operation.
+            may_write = os.access(path.parent, os.W_OK)
+            return {"changed": may_write and secrets_file.hide_from_git(path, check_mode=self._task.check_mode)}
+        if not self._task.check_mode:
+            secrets_file.create(path, secrets_file.as_text(self._value("__secrets_generated")))
+        return {"changed": True}
 
     def _members(self, found: Mapping[str, Installed | Unknown]) -> identity.Hosts:
         hosts = identity.known(found)

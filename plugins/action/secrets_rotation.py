@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.common.files import write_atomically
 from ..module_utils.operations.identity import PASSWORDS, REPLACES, lineage
 from ..plugin_utils.controller_files import vault
-from ..plugin_utils.secrets_file import as_text, as_written, previous_of, with_lineage
+from ..plugin_utils.secrets_file import as_text, as_written, hide_from_git, previous_of, with_lineage
 
 LENGTH = 40
 
@@ -50,6 +50,7 @@ def rotate(path: Path, replaced: Iterable[str] = (), *, check_mode: bool) -> Pat
         after = rotated(before.decode(), replaced).encode()
     previous = previous_of(path)
     if not check_mode:
+        hide_from_git(path)
         write_atomically(previous, before, 0o600)
         write_atomically(path, after, 0o600)
     return previous

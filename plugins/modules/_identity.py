@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _identity
-short_description: Compare the inventory and the secrets file with the hosts, or rebuild the file
+short_description: Compare the inventory and the secrets file with the hosts, or write the file
 description:
   - Runs on the controller, and changes no host.
   - It takes the secrets from variables and not from options, so that its refusals need not be hidden.
@@ -20,9 +20,11 @@ attributes:
     support: none
 options:
   state:
-    description: V(recovered) writes the file, which must not exist.
+    description:
+      - V(recovered) writes the file, which must not exist.
+      - V(stored) writes the generated secrets if it does not, and makes git ignore every plain copy.
     type: str
-    choices: [checked, recovered]
+    choices: [checked, recovered, stored]
     default: checked
   path:
     description: The secrets file.
@@ -32,7 +34,7 @@ options:
     description: The hosts whose secrets count.
     type: list
     elements: str
-    required: true
+    default: []
 """
 
 EXAMPLES = r"""

@@ -17,11 +17,13 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible import constants
 from ansible.errors import AnsibleError
+from ansible.parsing.vault import is_encrypted, match_encrypt_secret
 
 from ..module_utils.common.files import sync, write_atomically
 from ..module_utils.operations.identity import REPLACES, lineage
-from .controller_files import read_text
+from .controller_files import read_text, vault
 
 
 def previous_of(path: Path) -> Path:
@@ -62,16 +64,45 @@ def _scalar(value: str) -> str:
     return ("!unsafe " if re.search("{[{%#]", value) else "") + json.dumps(value, ensure_ascii=False)
 
 
+def _is_plain(path: Path) -> bool:
+    return path.is_file() and not is_encrypted(path.read_bytes())
+
+
+def hide_from_git(path: Path, *, plain: bool = False, check_mode: bool = False) -> bool:
+    """List the plain copies in a ``.gitignore`` beside the file, and return whether that has changed.
+
+    The hidden copies are the previous content, drafts, and an editor's swap file. An encrypted file may be committed.
+
+    :param plain: the file is about to be written without encryption.
+    """
+    if not (plain or _is_plain(path) or _is_plain(previous_of(path))):
+        return False
+    name, ignore = re.sub(r"[\\*?\[ ]", r"\\\g<0>", path.name), path.with_name(".gitignore")
+    wanted = [f"/{name}", f"/.{name}.*"] if plain or _is_plain(path) else [f"/.{name}.*"]
+    text = ignore.read_text(encoding="utf-8", errors="replace") if ignore.exists() else ""
+    missing = [line for line in wanted if line not in text.splitlines()]
+    if missing and not check_mode:
+        with ignore.open("a", encoding="utf-8") as file:
+            file.write("\n".join([*([""] if text else []), "# pgha.cluster: secrets in plain text", *missing, ""]))
+    return bool(missing)
+
+
 def create(path: Path, secrets: Mapping[str, str]) -> None:
-    """Write a whole file or none.
+    """Write a whole file or none, encrypted if the run has a vault password.
 
     :raises FileExistsError: it never replaces one.
     """
-    lines = ["---", "# Recovered from the cluster's hosts. Keep this file; it may be encrypted with ansible-vault."]
+    lines = ["---", "# The secrets of a cluster. Keep this file: no node can be added without it."]
     lines += ["pgha_secrets:", *(f"  {name}: {_scalar(value)}" for name, value in sorted(secrets.items()))]
+    content, keys = ("\n".join(lines) + "\n").encode(), vault()
     path.parent.mkdir(parents=True, exist_ok=True)
+    if keys.secrets:
+        # The choice of `ansible-vault encrypt`, except that the first of several passwords will do.
+        vault_id, secret = match_encrypt_secret(keys.secrets, constants.DEFAULT_VAULT_ENCRYPT_IDENTITY or None)
+        content = keys.encrypt(content, secret, vault_id)
+    hide_from_git(path, plain=not keys.secrets)
     draft = path.with_name(f".{path.name}.{os.getpid()}")
-    write_atomically(draft, "\n".join(lines) + "\n", 0o600)
+    write_atomically(draft, content, 0o600)
     try:
         path.hardlink_to(draft)
     finally:

@@ -60,8 +60,7 @@ pgha_ping_targets:
 # pgha_watchdog: {module: iTCO_wdt}
 
 # The cluster's passwords and keys. The first deploy creates this file with mode 0600, and it is never regenerated: copy it to
-# every controller that you deploy from (git ignores it). To encrypt it:
-# .venv/bin/ansible-vault encrypt inventories/mine/group_vars/secrets.yml
+# every controller that you deploy from. It is encrypted if that run has a vault password. Otherwise git ignores it.
 pgha_secrets_file: "{{ inventory_dir }}/group_vars/secrets.yml"
 
 # Leave this false. true allows a cluster without fencing, in which two nodes may accept writes after a network partition. It is

@@ -58,8 +58,7 @@ pgha_relay_port: 5433
 # pgha_monitors: [198.51.100.50]
 
 # The cluster's passwords and keys. The first deploy creates this file with mode 0600, and it is never regenerated: copy it to
-# every controller that you deploy from (git ignores it). To encrypt it:
-# .venv/bin/ansible-vault encrypt inventories/mine/group_vars/secrets.yml
+# every controller that you deploy from. It is encrypted if that run has a vault password. Otherwise git ignores it.
 pgha_secrets_file: "{{ inventory_dir }}/group_vars/secrets.yml"
 
 # true restricts the ports of PostgreSQL, pgha-agent and the relay to the cluster's hosts and pgha_client_networks. Other ports

@@ -6,7 +6,7 @@ argument_specs:
     description:
       - Runs on the controller. If the secrets file is missing, generates the passwords, the Corosync and pgha-agent keys, and the
         certificate authority. Never changes an existing file. Loads it into C(secrets_values).
-      - The file may be encrypted with ansible-vault afterwards.
+      - A new file is encrypted if the run has a vault password. A plain one is listed in a C(.gitignore) beside it.
     options:
       secrets_file:
         type: str
