@@ -88,7 +88,7 @@ class Application:
         if self.office:
             variables["pgha_databases"].append({"name": legacy.LEGACY, "owner": SHOP})
             variables["pgha_postgresql_settings"] |= legacy.SETTINGS
-            variables["postgresql_extra_packages"] = [legacy.PACKAGE]
+            variables["pgha_packages"] = [legacy.PACKAGE]
         return variables
 
     def login(self, port: int) -> Login:
