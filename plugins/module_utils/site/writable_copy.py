@@ -16,6 +16,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ..backup.isolation import isolate
 from ..common.errors import PghaError
 from ..common.files import sync
 from ..common.runner import run
@@ -45,6 +46,8 @@ SETTINGS = {
     "wal_log_hints": "on",
     "full_page_writes": "on",
 }
+UNATTENDED = {"shared_preload_libraries": "", "unix_socket_permissions": "0700", "autovacuum": "off"}
+"""Until the copy is isolated, no scheduler runs and no client connects."""
 FUNCTIONS = (
     "pg_ls_dir(text,boolean,boolean)",
     "pg_stat_file(text,boolean)",
@@ -106,15 +109,21 @@ def promote(config: SiteConfig, standby: Standby, state: SiteState) -> None:
             (config.data / "pg_wal" / f"{timeline:08X}.history").touch(0o600)
     standby.end_recovery(replace(state, term=0), **SETTINGS)
     stop(config, state)
+    # The namespace does not hide the node's Unix sockets, such as PgBouncer's.
+    start(config, standby, state, **UNATTENDED)
+    try:
+        isolate({**login(config), "owner": config.owner})
+    finally:
+        stop(config, state)
 
 
-def start(config: SiteConfig, standby: Standby, state: SiteState) -> None:
-    """Start it in an empty network namespace, so that no client, foreign table or scheduled job crosses over."""
+def start(config: SiteConfig, standby: Standby, state: SiteState, **further: str) -> None:
+    """Start it in an empty network namespace, so that no client or connection crosses over."""
     if standby.runs():
         return
     if pgdata.half_rewound(config.data) or not _was_promoted(config, state):
         raise PghaError("The test copy is incomplete, or partly undone.")
-    settings = {**SETTINGS, "config_file": standby.conf}
+    settings = {**SETTINGS, **further, "config_file": standby.conf}
     options = shlex.join(word for name, value in settings.items() for word in ("-c", f"{name}={value}"))
     log = pgdata.beside(config.data, "drill.log")
     argv = standby.as_owner("pg_ctl", "start", f"--timeout={LONG_SECONDS:.0f}", f"--log={log}", "-o", options)

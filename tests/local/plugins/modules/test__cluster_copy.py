@@ -28,6 +28,14 @@ def test_a_copy_only_reads_the_repository_and_does_nothing_in_the_name_of_its_so
     with archiving(monkeypatch) as (source, config), publisher_of(source) as publisher:
         source.sql("CREATE SCHEMA cron CREATE TABLE job (active bool)", "INSERT INTO cron.job VALUES (true)")
         source.sql("ALTER SYSTEM SET archive_timeout = 77")
+        publisher.server.sql("CREATE TABLE live AS SELECT 1 AS n")
+        source.sql(
+            "CREATE EXTENSION postgres_fdw",
+            "CREATE SERVER production FOREIGN DATA WRAPPER postgres_fdw "
+            f"OPTIONS (host '{publisher.server.directory}', port '{publisher.server.port}')",
+            "CREATE USER MAPPING FOR postgres SERVER production",
+            "CREATE FOREIGN TABLE live (n int) SERVER production",
+        )
         as_owner(back_up, config)
         source.sql("SELECT pg_create_restore_point('audit')")
         publisher.deliver()
@@ -40,6 +48,9 @@ def test_a_copy_only_reads_the_repository_and_does_nothing_in_the_name_of_its_so
             as_owner(new_cluster.copy, own, options, Target())
         copy.start("archive_mode = off")
         assert copy.sql(STATE, "TABLE cron.job", "SHOW archive_timeout").split() == ["f|10", "f", "0"]
-        assert "is OFF" in lines[1] and "1 scheduled jobs in cron.job are OFF" in lines[2]
+        copy.spawn("psql", "-c", "DELETE FROM live").communicate()
+        assert publisher.server.sql("TABLE live") == "1"
+        assert "is OFF" in lines[1] and "foreign servers are CLOSED: production" in lines[2]
+        assert "1 scheduled jobs in cron.job are OFF" in lines[3]
         copy.sql(f"DROP SUBSCRIPTION {SUBSCRIPTION}")
         assert publisher.server.sql("SELECT slot_name FROM pg_replication_slots") == "feed"

@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.isolation import CLOSED
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER, KEEP_THIS_SITE
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
@@ -86,7 +87,10 @@ def test_a_foreign_source_must_permit_the_rewind_and_is_out_of_the_copys_reach()
         reach = f"SELECT dblink_connect('host={b.config.peer.hosts[0]} port=5432')"
         assert b.server.sql(reach) == "OK"
         test = held(b)
-        assert "unreachable" in test.spawn("psql", "-c", reach).communicate()[1]
+        by_socket = f"SELECT dblink_exec('host={a.server.directory} port={a.server.port}', 'DELETE FROM t')"
+        assert CLOSED in test.spawn("psql", "-c", by_socket).communicate()[1]
+        test.sql("ALTER FUNCTION dblink_connect(text) RESET default_table_access_method")
+        assert "Network is unreachable" in test.spawn("psql", "-c", reach).communicate()[1]
         assert test.sql("SHOW max_logical_replication_workers") == "0"
         assert drill(b).returned_by.startswith("rewind")
         must_be_undone(a, b, 10)
