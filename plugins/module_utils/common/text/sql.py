@@ -22,3 +22,8 @@ def quoted(name: str) -> str:
 def plain(text: str) -> str:
     """Return printed names without the quotes that only a keyword needs, to show them or to compare them."""
     return re.sub(r'"([a-z_][a-z0-9_]*)"', r"\1", text)
+
+
+def literal(text: str) -> str:
+    """Return text as an SQL string, for a session with ``standard_conforming_strings``."""
+    return "'" + text.replace("'", "''") + "'"
