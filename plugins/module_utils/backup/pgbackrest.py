@@ -21,6 +21,7 @@ from ..postgres import parse
 from ..postgres.model import History, Lsn
 from . import long_command
 from .catalog import BackupSet, Catalog, Reach, parse_info, reach, tablespaces_in
+from .own_options import only_own_options
 
 Progress = Callable[[str], None]
 QUERY_SECONDS = 150.0
@@ -82,7 +83,7 @@ class PgBackRest:
 
     def argv(self, command: str, *words: str) -> list[str]:
         """Return a command line."""
-        options = [f"--config={self.config_file}"] if self.config_file else []
+        options = [f"--config={self.config_file}"] if self.config_file else only_own_options(self.stanza)
         return ["pgbackrest", f"--stanza={self.stanza}", command, *words, *options]
 
     def must(self, command: str, *words: str) -> str:
@@ -122,10 +123,10 @@ class PgBackRest:
         if code := long_command.follow([*prefix, *argv], read, watched):
             raise _failure(argv, code, "\n".join(said))
 
-    def fetch(self, name: str, path: Path, option: str) -> bool:
+    def fetch(self, name: str, path: Path, *options: str) -> bool:
         """Copy a WAL segment; return False if it is not archived."""
         try:
-            self.must("archive-get", option, name, str(path))
+            self.must("archive-get", *options, name, str(path))
         except PgBackRestError as failed:
             if failed.code != NOT_ARCHIVED:
                 raise

@@ -32,7 +32,7 @@ from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked, seal, utc_stamp
 from ..postgres.rebuild.pgdata_swap import put_in_place
 from ..runtime.records import stored, write_json
-from . import restore_points
+from . import half_done, restore_points
 from .catalog import BackupSet
 from .config import BackupConfig
 from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary
@@ -156,10 +156,12 @@ def _recover_from(
     with staged(config, tool, backup, progress) as scratch:
         scratch.restore(backup, planned.timeline)
         move_wal(scratch)
+        target, notes = half_done.sound_target(scratch, planned)
         try:
-            with scratch.recovered(planned.timeline, planned.target.settings()) as own:
+            with scratch.recovered(planned.timeline, target.settings()) as own:
                 planned.refuse_early_end(scratch.place)
-                last, prepared = last_commit(own), prepare(own)
+                notes += half_done.reopen(scratch, planned, own)
+                last, prepared = last_commit(own), [*notes, *prepare(own)]
         except NotReachedError:
             _search_earlier(scratch, planned)
             raise

@@ -28,6 +28,8 @@ from .config import BackupConfig
 from .pgbackrest import Archive, PgBackRest, Progress
 
 BATCH_BYTES = 256 * 2**20
+SLACK_SECONDS = 5.0
+"""Commits reach the WAL only roughly in the order of their times."""
 COMMIT, DATABASE = "desc: COMMIT", "^rmgr: Database "
 """Patterns for :meth:`WalReader.records`."""
 _LINE = re.compile(r"rmgr: (\w+) .*?tx: +(\d+), lsn: (\w+)/(\w+), prev \S+ desc: (.*)")
@@ -62,11 +64,22 @@ def parse(line: str) -> Record | None:
 class WalReader:
     """The archived WAL along one history.
 
+    :param data: a data directory by which pgBackRest identifies the archive; by default the live one.
     :ivar starts: where each archived segment begins, in order.
     :ivar gaps: the first missing segment of each gap that was skipped.
     """
 
-    def __init__(self, config: BackupConfig, tool: PgBackRest, timeline: int, place: Path, progress: Progress) -> None:
+    def __init__(
+        self,
+        config: BackupConfig,
+        tool: PgBackRest,
+        timeline: int,
+        place: Path,
+        progress: Progress,
+        *,
+        data: Path | None = None,
+    ) -> None:
+        self._options = ["--no-archive-async", *[f"--pg1-path={data}"] * bool(data)]
         self._config, self._tool, self._place, self._progress = config, tool, place / "wal", progress
         catalog = tool.catalog(pgdata.major_version(config.binaries))
         if not catalog.backups:
@@ -86,7 +99,7 @@ class WalReader:
 
     def _fetch(self, start: int) -> None:
         file, name = self._file(start), self._name(start)
-        if not file.exists() and not self._tool.fetch(name, file, "--no-archive-async"):
+        if not file.exists() and not self._tool.fetch(name, file, *self._options):
             raise PghaError(f"The WAL file {name} has just expired.", next_step="run this again")
 
     def content(self, lsn: int) -> bytes:
