@@ -13,8 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..common.text.sql import plain
 from ..model.move import ROLE
+from . import shared_objects
 from .gate import OF_APPLICATION
+from .schema import INTERNAL_TRIGGERS
 from .side import Side
 
 
@@ -30,6 +33,51 @@ def _own(catalog: str, oid: str, kinds: str = "'e'") -> str:
     return f"NOT EXISTS (SELECT FROM pg_depend WHERE {depends})"
 
 
+def _sorted(values: str) -> str:
+    return f"""ARRAY(SELECT one::text COLLATE "C" FROM unnest({values}) AS one ORDER BY 1)"""
+
+
+def _bytes(text: str) -> str:
+    """SQL_ASCII may have any."""
+    return f"convert_to({text}, CASE getdatabaseencoding() WHEN 'SQL_ASCII' THEN 'SQL_ASCII' ELSE 'UTF8' END::name)"
+
+
+def _exact(text: str) -> str:
+    """The user's own text, whose quotes count."""
+    return f"sha256({_bytes(f'({text})::text')})"
+
+
+FIRST_OID = 16384
+OTHER_OBJECTS = {
+    "pg_am": "amhandler, amtype",
+    "pg_cast": "castfunc::regprocedure, castcontext, castmethod",
+    "pg_collation": "collowner::regrole, collprovider, collisdeterministic",
+    "pg_conversion": "conowner::regrole, conproc, condefault",
+    "pg_default_acl": """(SELECT string_agg(DISTINCT concat(grantee::regrole, ' ', privilege_type, is_grantable)
+        COLLATE "C", ',') FROM aclexplode(defaclacl) WHERE privilege_type <> 'MAINTAIN')""",
+    "pg_extension": "extowner::regrole",
+    "pg_foreign_data_wrapper": f"fdwowner::regrole, {_sorted('fdwoptions')}, {_acl('fdwacl', repr('F'), 'fdwowner')}",
+    "pg_foreign_server": f"srvowner::regrole, {_sorted('srvoptions')}, {_acl('srvacl', repr('S'), 'srvowner')}",
+    "pg_language": "lanowner::regrole, lanpltrusted",
+    "pg_opclass": "opcowner::regrole, opcdefault",
+    "pg_operator": "oprowner::regrole, oprcode::regprocedure",
+    "pg_proc": f"proisstrict, proleakproof, proparallel, prokind, proretset, proargnames, {_exact('prosrc')}",
+    "pg_publication": "pubowner::regrole, puballtables, pubinsert, pubupdate, pubdelete, pubtruncate, pubviaroot",
+    "pg_publication_namespace": "",
+    "pg_publication_rel": """prqual IS NULL,
+        ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = prrelid AND attnum = ANY (prattrs) ORDER BY attnum)""",
+    "pg_statistic_ext": "stxowner::regrole",
+    "pg_transform": "trffromsql, trftosql",
+    "pg_ts_config": """cfgowner::regrole, ARRAY(SELECT row(maptokentype, mapdict::regdictionary) FROM pg_ts_config_map
+        WHERE mapcfg = o.oid ORDER BY maptokentype, mapseqno)""",
+    "pg_ts_dict": "dictowner::regrole",
+    "pg_user_mapping": _exact(_sorted("umoptions")),
+}
+"""What to compare in the catalogs whose objects are named by ``pg_identify_object``."""
+_OTHERS = " UNION ALL ".join(
+    f"SELECT tableoid, oid, 0, 'definition', row({columns})::text FROM {catalog} AS o"
+    for catalog, columns in OTHER_OBJECTS.items()
+)
 DEFINITIONS = f"""
 WITH space AS (SELECT * FROM pg_namespace WHERE {OF_APPLICATION}),
 rel AS (SELECT oid::regclass::text AS name, * FROM pg_class
@@ -70,25 +118,63 @@ UNION ALL SELECT 'type ' || t.oid::regtype, row(typtype, typowner::regrole, form
     concat(typdefaultbin, ARRAY(SELECT conbin::text FROM pg_constraint WHERE contypid = t.oid ORDER BY oid))
 FROM pg_type AS t WHERE typnamespace IN (SELECT oid FROM space) AND typtype IN ('d', 'e', 'r')
     AND {_own("pg_type", "t.oid")}
+UNION ALL SELECT 'order of the columns of ' || name, ARRAY(SELECT row(attname, atttypid::regtype,
+    {_acl("attacl", "'c'", "relowner")}, {_sorted("attfdwoptions")}) FROM pg_attribute
+    WHERE attrelid = rel.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum)::text, ''
+FROM rel WHERE relkind <> 'S'
+UNION ALL SELECT 'option list of ' || name, row({_sorted("reloptions")},
+    (SELECT row(srvname, {_sorted("ftoptions")}) FROM pg_foreign_table
+     JOIN pg_foreign_server AS s ON s.oid = ftserver WHERE ftrelid = rel.oid))::text, '' FROM rel
+UNION ALL SELECT 'state of the trigger ' || name, tgenabled::text, '' FROM ({INTERNAL_TRIGGERS}) AS t
+WHERE tgenabled <> 'O'
+UNION ALL SELECT format('%s of the %s %s', aspect, type, identity), detail, '' FROM (
+    {_OTHERS}
+    UNION ALL SELECT tableoid, oid, 0, 'access list', {_acl("typacl", "'T'", "typowner")} FROM pg_type
+    WHERE typtype IN ('d', 'e', 'r')
+    UNION ALL SELECT classoid, objoid, objsubid, 'comment', {_exact("description")}::text FROM pg_description
+    -- A restore looks some up again without a search path: those of NULLIF, IS DISTINCT FROM, CASE and USING.
+    UNION ALL SELECT classid, objid, objsubid, 'choice of operators',
+        string_agg(DISTINCT refobjid::regoperator::text COLLATE "C", ',')
+    FROM pg_depend WHERE refclassid = 'pg_operator'::regclass AND classid <> 'pg_amop'::regclass
+    AND NOT (classid = 'pg_constraint'::regclass AND objid IN (SELECT oid FROM pg_constraint WHERE contype <> 'c'))
+    GROUP BY 1, 2, 3
+    ) AS one (catalog, id, part, aspect, detail), pg_identify_object(catalog, id, part)
+WHERE id >= {FIRST_OID} AND coalesce(schema, '') !~ '^(pg_temp|pg_toast|information_schema$|{ROLE}$)'
+    AND (type, schema) IS DISTINCT FROM ('collation', 'pg_catalog') AND identity !~ '(^| )(pg_temp|{ROLE})'
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND (deptype = 'e'
+        OR deptype = 'i' AND aspect = 'definition'))
 UNION ALL SELECT 'extension ' || quote_ident(extname), extnamespace::regnamespace::text, extversion FROM pg_extension
 UNION ALL SELECT 'event trigger ' || quote_ident(evtname), row(evtevent, evtfoid::regprocedure, evtenabled)::text, ''
 FROM pg_event_trigger)
-SELECT name, encode(sha256(textsend(common)), 'hex') AS common, encode(sha256(textsend(coalesce(own, ''))),
-    'hex') AS own
+SELECT name, encode(sha256({_bytes("translate(common, chr(34) || chr(92), '')")}), 'hex') AS common,
+    encode(sha256({_bytes("coalesce(own, '')")}), 'hex') AS own
 FROM found"""
+"""Each version quotes other names, so quotes do not count in ``common``."""
 CHANGED = f"""SELECT name, common, own <> coalesce(digest, own)
 FROM ({DEFINITIONS}) AS now LEFT JOIN {ROLE}.definitions USING (name)"""
 
 
 def remember(side: Side, database: str) -> None:
-    """Store the expressions as they are now."""
+    """Store the expressions as they are now. A publication of all tables would reject a DELETE."""
     fill = f"INSERT INTO {ROLE}.definitions SELECT name, own FROM ({DEFINITIONS}) AS now"
-    side.ask(f"DELETE FROM {ROLE}.definitions; {fill}", database=database)
+    side.ask(f"TRUNCATE {ROLE}.definitions; {fill}", database=database)
 
 
-def differences(source: Side, copy: Side, database: str) -> Iterator[str]:
-    """Yield each object that differs."""
-    there, here = ({name: rest for name, *rest in side.ask(CHANGED, database=database)} for side in (source, copy))
+def _read(side: Side, database: str, query: str) -> dict[str, tuple[str, bool]]:
+    return {plain(name): (common, changed) for name, common, changed in side.ask(query, database=database)}
+
+
+def differences(source: Side, copy: Side, database: str, *, remembered: bool = True) -> Iterator[str]:
+    """Yield each object that differs.
+
+    :param remembered: both sides have stored their expressions.
+    """
+    query = CHANGED if remembered else f"SELECT name, common, false FROM ({DEFINITIONS}) AS now"
+    there = _read(source, database, query)
+    # A role that was renamed on the source is no difference: it is carried over.
+    copy.ask(f"BEGIN; {shared_objects.renames(source, copy)}", database=database)
+    here = _read(copy, database, query)
+    copy.ask("ROLLBACK", database=database)
     for name in sorted(there.keys() | here.keys()):
         if name not in here or name not in there:
             yield f"the {name} in {database} exists only on {source.name if name in there else copy.name}"

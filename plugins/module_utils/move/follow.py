@@ -8,27 +8,28 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import tempfile
-from collections.abc import Collection, Iterator, Mapping, Sequence
+import contextlib
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Protocol
 
-from ..common.errors import PghaError
-from ..common.runner import run
+from ..common.errors import PghaError, one_line
 from ..common.text.sizes import rounded_size
 from ..common.text.sql import quoted
-from ..model.move import COPY_AGAIN, ROLE
+from ..model.move import COPY_AGAIN, OLDEST_VERSION, ROLE
 from ..postgres.disk_space import mounts_of, spare_bytes
-from ..postgres.rebuild.clone import conninfo
-from ..postgres.session import options, pinned
-from . import definitions, gate, obstacles, shared_objects, stream
+from . import definitions, gate, obstacles, schema, shared_objects, stream
 from .obstacles import Obstacle
-from .side import LONG_SECONDS, SETTINGS, Say, Side
+from .side import LONG_SECONDS, Say, Side
 
 UNFINISHED = f"{ROLE}_new"
 """The name of a database until it is closed, so that no client can write to it."""
 COPIED = f"""SELECT count(*) FILTER (WHERE srsubstate = 'r'), count(*), pg_database_size(current_database())
 FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid WHERE subname = '{ROLE}'"""
+NOT_COPIED = f"""SELECT srrelid::regclass::text FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid
+WHERE subname = '{ROLE}' AND srsubstate = 'd' ORDER BY 1"""
+"""The tables whose copy has begun, and has not ended."""
 
 
 @dataclass(frozen=True)
@@ -57,12 +58,10 @@ class Job:
         return copy is self.own and copy.version >= source.version
 
 
-def _program(job: Job, name: str, login: Mapping[str, object], database: str, *words: str) -> None:
-    public = conninfo({**{key: value for key, value in login.items() if key != "password"}, "dbname": database})
-    environment = {"PGOPTIONS": options(pinned() | SETTINGS), "PGPASSWORD": str(login.get("password", ""))}
-    done = run([str(job.binaries / name), f"--dbname={public}", *words], timeout=LONG_SECONDS, env=environment)
-    if done.rc:
-        raise PghaError(f"{name} has failed on the schema.", said=done.stderr)
+class Rehearsal(Protocol):
+    """Tries the move of databases that the source has not frozen yet, and returns what fails."""
+
+    def __call__(self, job: Job, source: Side, databases: Sequence[str], *, blocked: bool) -> list[Obstacle]: ...
 
 
 def drop_database(side: Side, database: str) -> None:
@@ -75,17 +74,28 @@ def drop_database(side: Side, database: str) -> None:
 
 def _create(job: Job, source: Side, copy: Side, database: str) -> None:
     job.say(f"{database}: copying the schema")
+
+    def rename() -> None:
+        copy.release(UNFINISHED)
+        drop_database(copy, database)
+        copy.ask(f"ALTER DATABASE {UNFINISHED} RENAME TO {quoted(database)}")
+
     drop_database(copy, UNFINISHED)
-    [properties] = source.column(shared_objects.NEW_DATABASE, database)
-    copy.ask(f"CREATE DATABASE {UNFINISHED} {properties}", seconds=LONG_SECONDS)
-    with tempfile.NamedTemporaryFile() as dump:
-        chosen = ("--schema-only", "--no-subscriptions", "--format=custom", f"--file={dump.name}")
-        _program(job, "pg_dump", source.login, database, *chosen)
-        _program(job, "pg_restore", copy.login, UNFINISHED, "--exit-on-error", dump.name)
-    gate.set_closed(copy, UNFINISHED, closed=True)
-    copy.release(UNFINISHED)
-    drop_database(copy, database)
-    copy.ask(f"ALTER DATABASE {UNFINISHED} RENAME TO {quoted(database)}")
+    schema.create_database(source, copy, database, UNFINISHED)
+    name = UNFINISHED
+    # An extension such as pg_cron can be created only in the database that its setting names.
+    if copy.ask("SELECT FROM pg_settings WHERE name ~ '[.]' AND setting = %s", database):
+        copy.ask(f"ALTER DATABASE {UNFINISHED} SET default_transaction_read_only = on")
+        rename()
+        name = database
+    schema.Transfer(job.binaries, source, copy, database, name).run()
+    gate.set_closed(copy, name, closed=True)
+    if name == UNFINISHED:
+        rename()
+    # Its workers need its settings.
+    shared_objects.carry_over(
+        source, copy, [name for name in copy.moved() if name in source.databases()], job.own_roles, drop_roles=False
+    )
 
 
 def _begin(job: Job, source: Side, copy: Side, database: str) -> None:
@@ -94,7 +104,8 @@ def _begin(job: Job, source: Side, copy: Side, database: str) -> None:
     copied, different = ([name for name in names if name != database] for names in (record.copied, record.different))
     copy.note(copied=copied, different=different, databases=sorted({*record.databases, database}))
     stream.unsubscribe(copy, database)
-    source.note(databases=sorted({*source.record.databases, database}))
+    if database not in (record := source.record).databases:
+        source.note(databases=sorted([*record.databases, database]), tentative=[*record.tentative, database])
     gate.install(source, database, job.say)
     definitions.remember(source, database)
     if job.can_dump(source, copy):
@@ -103,6 +114,8 @@ def _begin(job: Job, source: Side, copy: Side, database: str) -> None:
         names = [*(table.name for table in gate.tables(copy, database)), f"{ROLE}.marker"]
         copy.ask(f"TRUNCATE {', '.join(names)}", database=database, seconds=LONG_SECONDS)
     definitions.remember(copy, database)
+    found = map(Obstacle, definitions.differences(source, copy, database))
+    obstacles.refuse(found, (), f"{database} is not copied")
     job.say(f"{database}: waiting for the transactions that run on {source.name}")
     stream.subscribe(source, copy, database, copy_data=True)
     stream.enable(copy, database)
@@ -117,7 +130,13 @@ def _wait_copied(job: Job, source: Side, copy: Side, database: str) -> None:
         state["ready"] = ready == count
         job.say(f"{database}: {ready} of {count} tables copied, {rounded_size(arrived)} of {rounded_size(size)}")
 
-    stream.wait(source, copy, database, lambda: state["ready"], tell)
+    try:
+        stream.wait(source, copy, database, lambda: state["ready"], tell)
+    except PghaError as failed:
+        with contextlib.suppress(PghaError):
+            tables = ", ".join(copy.column(NOT_COPIED, database=database))
+            failed.message += f" It was copying {tables}." if tables else ""
+        raise
     job.say(f"{database}: collecting statistics")
     copy.ask("ANALYZE", database=database, seconds=LONG_SECONDS)
     copy.note(copied=sorted({*copy.record.copied, database}))
@@ -139,7 +158,7 @@ def _unknown(copy: Side, database: str) -> Iterator[Obstacle]:
         yield Obstacle(f"{copy.name} has a database {database} of its own: drop it, if it is not needed")
 
 
-def plan(job: Job, source: Side, copy: Side) -> list[str]:
+def plan(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None) -> list[str]:
     """Return the databases to copy from the start.
 
     :raises PghaError: with every obstacle.
@@ -164,6 +183,10 @@ def plan(job: Job, source: Side, copy: Side) -> list[str]:
     places = mounts_of([job.data, *map(Path, job.directories)])
     if copy is job.own and todo and needed > (free := sum(map(spare_bytes, places.values()))):
         found.append(Obstacle(f"the copy needs {rounded_size(needed)}, and {copy.name} has {rounded_size(free)} free"))
+    if rehearse and job.can_dump(source, copy) and source.version >= OLDEST_VERSION:
+        frozen, closed = source.record.databases, source.column(obstacles.CLOSED)
+        if first := [name for name in todo if name not in frozen and name not in closed]:
+            found += rehearse(job, source, first, blocked=not all(obstacle.risk for obstacle in found))
     obstacles.refuse(found, job.accepted(source), f"{copy.name} does not follow {source.name}")
     return todo
 
@@ -174,16 +197,64 @@ def _stalled(job: Job, copy: Side, database: str) -> str:
     return "its worker fails" if COPY_AGAIN in job.accept and found and found.errors and found.behind is None else ""
 
 
-def follow(job: Job, source: Side, copy: Side) -> tuple[bool, list[str]]:
+def _forget(side: Side, databases: Sequence[str]) -> None:
+    record = side.record
+    left, copied = ([name for name in names if name not in databases] for names in (record.databases, record.copied))
+    side.note(databases=left, copied=copied, tentative=[])
+
+
+def _withdraw(job: Job, source: Side, copy: Side) -> None:
+    """Release the databases whose first copy has failed. The source does not depend on a copy that is lost."""
+    # A session that has timed out is unusable.
+    for side in (source, copy):
+        side.close()
+    source.open()
+    databases, partner, cleaned = source.record.tentative, source.record.partner, False
+    with contextlib.suppress(PghaError):
+        copy.open()
+        for database in databases:
+            stream.unsubscribe(copy, database)
+        cleaned = True
+    for database in (name for name in databases if name in source.databases()):
+        stream.drop_slots(source, database, partner)
+        gate.remove(source, database, job.say)
+    _forget(source, databases)
+    if cleaned:
+        for database in (UNFINISHED, *databases):
+            drop_database(copy, database)
+        _forget(copy, databases)
+        for side in () if source.record.databases else (copy, source):
+            side.ask(f"COMMENT ON ROLE {ROLE} IS NULL; ALTER ROLE {ROLE} RESET ALL")
+
+
+def follow(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None) -> tuple[bool, list[str]]:
     """Return whether anything was changed, and the databases whose copy this run has completed."""
-    todo = plan(job, source, copy)
+    todo = plan(job, source, copy, rehearse)
+    first = source.record.tentative or not {*todo} <= {*source.record.databases}
+    try:
+        result = _copy(job, source, copy, todo)
+    except PghaError as failed:
+        if not first:
+            raise
+        try:
+            _withdraw(job, source, copy)
+            state = f"The first copy has failed, and was undone on {source.name}."
+        except PghaError as also:
+            state = f"DDL MAY STILL BE FROZEN ON {source.name} ({one_line(also)}): run this again, or end_move.yml."
+        raise PghaError(f"{state} {failed.message}", said=failed.said, next_step=failed.next_step) from failed
+    if first:
+        source.note(tentative=[])
+    return result
+
+
+def _copy(job: Job, source: Side, copy: Side, todo: Sequence[str]) -> tuple[bool, list[str]]:
     accepted = sorted(job.accepted(source) & {obstacles.FREEZE, obstacles.FULL, obstacles.LEFT_BEHIND})
     changed, term = bool(todo), source.record.term or 1
     if todo or accepted != source.record.accepted:
         for side, other in ((source, copy), (copy, source)):
             side.note(term=term, writable=side is source, peer=other.name, partner=other.identifier, accepted=accepted)
             stream.prepare_role(side)
-    changed |= shared_objects.carry_over(source, copy, [], job.own_roles)
+    changed |= shared_objects.carry_over(source, copy, [], job.own_roles, drop_roles=False)
     finished = [name for name in source.databases() if name in todo or name not in copy.record.copied]
     for database in source.databases():
         if database in todo:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists what a logical move would not carry over exactly, or what would keep it from working. It changes nothing.
+"""Lists what a logical move would not carry over, and what no rehearsal can show. It changes nothing.
 
 This module util is private to the collection.
 """
@@ -23,6 +23,9 @@ FREEZE, FULL, LEFT_BEHIND = "ddl_freeze", "replica_identity_full", "left_behind"
 SYNC_WORKERS = 2
 _TABLES = f"({RELATIONS}) AS r"
 _REPLICATED = "relkind = 'r' AND relpersistence = 'p' AND NOT added"
+USER_SLOTS = f"FROM pg_replication_slots WHERE slot_name !~ '^({SLOT_PREFIX}|pg_[0-9]+_sync_)'"
+EXTENSION_TABLES = """SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p', 'S') AND oid IN (
+SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')"""
 WITHOUT_EQUALITY = f"""
 WITH RECURSIVE used (name, attname, type) AS (
     SELECT name, attname, atttypid FROM {_TABLES} JOIN pg_attribute ON attrelid = r.oid
@@ -71,8 +74,7 @@ IN_DATABASE = (
         LEFT_BEHIND,
     ),
     (
-        """SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p', 'S') AND oid IN (
-        SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""",
+        EXTENSION_TABLES,
         "{} belongs to an extension, and would have only what CREATE EXTENSION puts there",
         LEFT_BEHIND,
     ),
@@ -88,9 +90,23 @@ IN_DATABASE = (
         "",
     ),
     (
-        f"""SELECT format('%I on %s', conname, name) FROM {_TABLES} JOIN pg_constraint ON conrelid = r.oid
-        WHERE contype IN ('c', 'n') AND NOT convalidated""",
-        "the constraint {} is NOT VALID, but would be checked during the copy: validate or drop it",
+        f"SELECT evtname FROM pg_event_trigger WHERE evtenabled IN ('A', 'R') AND evtname !~ '^{ROLE}_'",
+        "the event trigger {} would fire for the move's own statements: ENABLE it without ALWAYS or REPLICA",
+        "",
+    ),
+    (
+        f"""SELECT pubname FROM pg_publication WHERE puballtables
+        AND EXISTS (SELECT {USER_SLOTS} AND database = current_database() AND plugin = 'pgoutput')""",
+        "the publication {} would send the move's own tables, and stop its subscribers: let it list its tables",
+        "",
+    ),
+    (
+        """SELECT encode(bytes, 'escape') FROM (SELECT relname FROM pg_class UNION SELECT attname FROM pg_attribute
+        UNION SELECT nspname FROM pg_namespace UNION SELECT proname FROM pg_proc UNION SELECT typname FROM pg_type
+        UNION SELECT conname FROM pg_constraint) AS one (name), convert_to(name, 'SQL_ASCII') AS bytes
+        WHERE getdatabaseencoding() = 'SQL_ASCII'
+        AND encode(bytes, 'hex') !~ '^([0-7].|[cd].[89ab].|e.([89ab].){2}|f.([89ab].){3})*$'""",
+        "the name {} is not UTF-8: rename it",
         "",
     ),
     (
@@ -108,8 +124,7 @@ IN_DATABASE = (
 )
 IN_CLUSTER = (
     (
-        f"""SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
-        AND slot_name !~ '^({SLOT_PREFIX}|pg_[0-9]+_sync_)'""",
+        f"SELECT slot_name {USER_SLOTS} AND slot_type = 'logical' AND NOT temporary",
         "the client of the logical replication slot {} would have to start again",
         LEFT_BEHIND,
     ),
@@ -124,16 +139,11 @@ SELECT name FROM {_TABLES} WHERE relkind NOT IN ('i', 'I') AND NOT added
 UNION ALL SELECT p.oid::regprocedure::text FROM pg_proc AS p JOIN pg_namespace AS n ON n.oid = pronamespace
 WHERE {OF_APPLICATION}
 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e')"""
-EXTENSIONS = "SELECT extname FROM pg_extension WHERE extname <> 'plpgsql'"
-LOCALES = """
-SELECT collprovider::text, coalesce(to_jsonb(c) ->> 'colliculocale', to_jsonb(c) ->> 'colllocale', collcollate)
-FROM pg_collation AS c WHERE oid IN (SELECT attcollation FROM pg_attribute) AND collprovider IN ('c', 'i')
-UNION SELECT 'c', unnest(ARRAY[datcollate, datctype]) FROM pg_database WHERE datname = current_database()"""
-SETTINGS = f"""SELECT DISTINCT name FROM pg_db_role_setting, pg_options_to_table(setconfig) AS setting (name, value)
-WHERE name !~ '[.]' AND (setrole = 0 OR setrole IN (SELECT oid FROM ({ROLES}) AS role))"""
+JOBS = "SELECT coalesce(jobname::text, jobid::text) FROM cron.job ORDER BY jobid"
+CLOSED = "SELECT datname FROM pg_database WHERE NOT datallowconn OR datconnlimit = -2"
 READ_ONLY = """SELECT datname FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase
 WHERE setrole = 0 AND setconfig::text ~ 'default_transaction_read_only'"""
-SLOTS = f"SELECT count(*) FROM pg_replication_slots WHERE slot_name !~ '^({SLOT_PREFIX}|pg_[0-9]+_sync_)'"
+SLOTS = f"SELECT count(*) {USER_SLOTS}"
 
 
 class Obstacle(NamedTuple):
@@ -154,7 +164,7 @@ def _listed(side: Side, checks: Sequence[tuple[str, str, str]], database: str = 
 
 def of_contents(source: Side) -> Iterator[Obstacle]:
     """Yield what the application can add at any time. The cost depends only on the number of objects."""
-    closed = source.column("SELECT datname FROM pg_database WHERE NOT datallowconn OR datconnlimit = -2")
+    closed = source.column(CLOSED)
     yield from _listed(source, IN_CLUSTER)
     for database in source.databases():
         if database in closed:
@@ -162,7 +172,7 @@ def of_contents(source: Side) -> Iterator[Obstacle]:
         else:
             yield from _listed(source, IN_DATABASE, database)
     for database in (name for name in ("postgres", "template1") if name not in closed):
-        for name in source.column(OBJECTS, database=database):
+        for name in source.column(f"{OBJECTS} UNION ALL {EXTENSION_TABLES}", database=database):
             yield Obstacle(f"{name} is in the database {database}, which is not moved", LEFT_BEHIND)
     # CREATE DATABASE needs it unused.
     source.release("template1")
@@ -190,24 +200,13 @@ def _of_settings(side: Side, count: int) -> Iterator[Obstacle]:
         yield Obstacle(f"synchronous_standby_names has * on {side.name}, so a subscription would count as a standby")
 
 
-def _has_locale(side: Side, provider: str, locale: str) -> bool:
-    try:
-        create = "BEGIN; CREATE COLLATION pg_temp.tried (provider = %s, locale = %s)"
-        side.ask(create, "icu" if provider == "i" else "libc", locale)
-    except PghaError:
-        return False
-    finally:
-        side.ask("ROLLBACK")
-    return True
-
-
-def _of_copy(source: Side, copy: Side, database: str) -> Iterator[Obstacle]:
-    available = copy.column("SELECT name FROM pg_available_extensions")
-    for name in (name for name in source.column(EXTENSIONS, database=database) if name not in available):
-        yield Obstacle(f"in {database}, the extension {name} is not installed on {copy.name}: see pgha_packages")
-    for provider, locale in source.ask(LOCALES, database=database):
-        if not _has_locale(copy, provider, locale):
-            yield Obstacle(f"in {database}, the locale {locale} is missing on {copy.name}: see pgha_databases")
+def _of_jobs(source: Side) -> Iterator[Obstacle]:
+    """Those of pg_cron are in one database, and run in any."""
+    scheduler = "SELECT datname FROM pg_database WHERE datname = current_setting('cron.database_name', true)"
+    for database in source.column(f"{scheduler} EXCEPT {CLOSED}"):
+        if source.ask("SELECT FROM pg_extension WHERE extname = 'pg_cron'", database=database):
+            for name in source.column(JOBS, database=database):
+                yield Obstacle(f"in {database}, the pg_cron job {name} would have to be scheduled again", LEFT_BEHIND)
 
 
 def of_move(source: Side, copy: Side, directories: Sequence[str] | None) -> Iterator[Obstacle]:
@@ -226,15 +225,11 @@ def of_move(source: Side, copy: Side, directories: Sequence[str] | None) -> Iter
         yield from _of_settings(side, len(databases))
     for name in (name for name in source.column(READ_ONLY) if name in databases and name not in moving):
         yield Obstacle(f"the database {name} sets default_transaction_read_only, as the move must: set it on its roles")
-    for name in source.column(SETTINGS):
-        if copy.column("SELECT current_setting(%s, true)", name) == [None]:
-            yield Obstacle(f"a role or database sets {name}, which PostgreSQL {copy.version} does not know")
     for (place,) in source.ask("SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE spcname !~ '^pg_'"):
         if directories is not None and place not in directories:
             yield Obstacle(f"the tablespace in {place} is not in postgresql_tablespace_directories of {copy.name}")
     yield from of_contents(source)
-    for database in source.column("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2"):
-        yield from _of_copy(source, copy, database) if database in databases else ()
+    yield from _of_jobs(source)
 
 
 def refuse(obstacles: Iterable[Obstacle], accepted: Collection[str], consequence: str) -> None:

@@ -15,7 +15,7 @@ from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
 from ..model.move import COPY_AGAIN
-from . import end, follow, shared_objects, switch
+from . import end, follow, rehearsal, shared_objects, switch
 from .follow import Job
 from .obstacles import Obstacle
 from .side import Side, publisher_first
@@ -78,11 +78,11 @@ class Move:
                 return {"changed": False, "copied": [], "lines": []}
         with self._sides() as (source, copy, lines):
             if self.check_mode:
-                copied = follow.plan(job, source, copy)
+                copied = follow.plan(job, source, copy, rehearsal.rehearse)
                 changed = bool(copied or shared_objects.steps(source, copy, source.databases(), job.own_roles))
                 said = f"There is no obstacle. To be copied from {source.name}: {', '.join(copied) or 'nothing'}."
             else:
-                changed, copied = follow.follow(job, source, copy)
+                changed, copied = follow.follow(job, source, copy, rehearsal.rehearse)
                 said = f"{copy.name} follows {source.name}, and is read-only until promote_cluster.yml."
             return {"changed": changed or bool(lines), "copied": copied * (copy is job.own), "lines": [*lines, said]}
 

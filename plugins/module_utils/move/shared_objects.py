@@ -11,19 +11,21 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import uuid
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 from ..common.errors import PghaError
+from ..common.text.sql import QUOTE_ALL, plain, quoted
 from .side import Side
 
 ROLES = "SELECT * FROM pg_authid WHERE rolname !~ '^(pg|pgha)_' AND rolname <> 'postgres'"
 LISTS = "'search_path', 'temp_tablespaces', 'session_preload_libraries', 'local_preload_libraries'"
 """SET would quote the stored value of these once more."""
-FACTS = f"""
+FACTS = f"""{QUOTE_ALL}
 WITH role AS ({ROLES} AND rolname <> ALL (%s::text[])), db AS (SELECT * FROM pg_database
     WHERE datname = ANY (%s::text[])),
-space AS (SELECT * FROM pg_tablespace WHERE spcname !~ '^pg_'),
+space AS (SELECT * FROM pg_tablespace WHERE spcname !~ '^pg_' AND %s),
 grantee AS (SELECT oid, quote_ident(rolname) AS name FROM role UNION ALL SELECT 0, 'PUBLIC'
             UNION ALL SELECT oid, rolname FROM pg_authid WHERE rolname ~ '^pg_'),
 granted AS (
@@ -84,17 +86,10 @@ FROM pg_db_role_setting LEFT JOIN role ON role.oid = setrole LEFT JOIN db ON db.
     concat('ROLE ', coalesce(quote_ident(rolname), 'ALL'), ' IN DATABASE ' || quote_ident(datname)) AS whom
 WHERE (setrole = 0 OR role.oid IS NOT NULL) AND (setdatabase = 0 OR db.oid IS NOT NULL)
     AND NOT (setrole = 0 AND setdatabase <> 0 AND name = 'default_transaction_read_only')"""
-NEW_DATABASE = """
-SELECT concat(format('TEMPLATE template0 ENCODING %%L LC_COLLATE %%L LC_CTYPE %%L TABLESPACE %%I',
-        pg_encoding_to_char(encoding), datcollate, datctype, (SELECT spcname FROM pg_tablespace
-            WHERE oid = dattablespace)),
-    CASE datlocprovider WHEN 'i' THEN ' LOCALE_PROVIDER icu ICU_LOCALE ' WHEN 'b' THEN
-        ' LOCALE_PROVIDER builtin BUILTIN_LOCALE ' ELSE ' LOCALE_PROVIDER libc' END,
-    quote_literal(coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')),
-    ' ICU_RULES ' || quote_literal(to_jsonb(d) ->> 'daticurules'))
-FROM pg_database AS d WHERE datname = %s"""
-PASSES = 3
-"""A new owner brings privileges, which the next pass sees."""
+NAMES = f"SELECT oid::text, rolname FROM ({ROLES}) AS role"
+TABLESPACES = "SELECT pg_tablespace_location(oid), spcname FROM pg_tablespace WHERE spcname !~ '^pg_'"
+PASSES = 4
+"""Renaming takes one. A new owner brings privileges, which the next pass sees."""
 
 
 class Fact(NamedTuple):
@@ -106,13 +101,42 @@ class Fact(NamedTuple):
     undo: str
 
 
-def _facts(side: Side, databases: Sequence[str], own_roles: Collection[str]) -> dict[str, Fact]:
-    return {row[1]: Fact(*row) for row in sorted(side.ask(FACTS, list(own_roles), list(databases)))}
+def _facts(side: Side, databases: Sequence[str], own_roles: Collection[str], tablespaces: bool) -> dict[str, Fact]:
+    rows = side.ask(FACTS, list(own_roles), list(databases), tablespaces)
+    facts = sorted(Fact(order, plain(name), make, undo) for order, name, make, undo in rows)
+    return {fact.name: fact for fact in facts}
 
 
-def steps(source: Side, copy: Side, databases: Sequence[str], own_roles: Collection[str]) -> list[tuple[str, str]]:
+def _renamed(kind: str, here: dict[str, str], wanted: dict[str, str]) -> list[str]:
+    """Names may have been swapped, or taken over from something that was dropped, so all are vacated first."""
+    moved = {here[key]: name for key, name in wanted.items() if key in here and here[key] != name}
+    aside = {name: f"replaced_{uuid.uuid4().hex}" for name in here.values() if name in moved or name in moved.values()}
+    pairs = [*aside.items(), *((aside[old], new) for old, new in moved.items())]
+    return [f"ALTER {kind} {quoted(old)} RENAME TO {quoted(new)}" for old, new in pairs]
+
+
+def renames(source: Side, copy: Side) -> str:
+    """Return the statements that give the copy's roles and tablespaces the names that they now have on the source."""
+    pairs = {theirs: ours for ours, theirs in source.record.roles.items()} | copy.record.roles
+    there, here = (dict(side.ask(NAMES)) for side in (source, copy))
+    roles = _renamed("ROLE", here, {ours: there[theirs] for ours, theirs in pairs.items() if theirs in there})
+    return "; ".join([*roles, *_renamed("TABLESPACE", dict(copy.ask(TABLESPACES)), dict(source.ask(TABLESPACES)))])
+
+
+def _pair_roles(source: Side, copy: Side) -> None:
+    there = {name: oid for oid, name in source.ask(NAMES)}
+    pairs = {oid: there[name] for oid, name in copy.ask(NAMES) if name in there}
+    if (record := copy.record).term and pairs != record.roles:
+        copy.note(roles=pairs)
+
+
+def steps(
+    source: Side, copy: Side, databases: Sequence[str], own_roles: Collection[str], *, tablespaces: bool = True
+) -> list[tuple[str, str]]:
     """Return the name of each difference, with the statement that removes it from the copy."""
-    wanted, present = (_facts(side, databases, own_roles) for side in (source, copy))
+    if statements := renames(source, copy):
+        return [("the name of a role or tablespace", statements)]
+    wanted, present = (_facts(side, databases, own_roles, tablespaces) for side in (source, copy))
     surplus = [fact for name, fact in reversed(present.items()) if name not in wanted and fact.undo]
     return [
         *((fact.name, fact.undo) for fact in surplus if fact.order > 1),
@@ -125,10 +149,23 @@ def steps(source: Side, copy: Side, databases: Sequence[str], own_roles: Collect
     ]
 
 
-def carry_over(source: Side, copy: Side, databases: Sequence[str], own_roles: Collection[str]) -> bool:
-    """Make them on the copy what they are on the source; return whether anything was different."""
+def carry_over(
+    source: Side,
+    copy: Side,
+    databases: Sequence[str],
+    own_roles: Collection[str],
+    *,
+    tablespaces: bool = True,
+    drop_roles: bool = True,
+) -> bool:
+    """Make them on the copy what they are on the source; return whether anything was different.
+
+    :param drop_roles: False while a role may own objects in a database that is about to be replaced.
+    """
     for number in range(PASSES + 1):
-        if not (todo := steps(source, copy, databases, own_roles)):
+        found = steps(source, copy, databases, own_roles, tablespaces=tablespaces)
+        if not (todo := [step for step in found if drop_roles or not step[1].startswith("DROP ROLE")]):
+            _pair_roles(source, copy)
             return number > 0
         for name, statement in todo if number < PASSES else ():
             try:

@@ -10,7 +10,7 @@ import itertools
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.move import MoveView
-from ansible_collections.pgha.cluster.plugins.module_utils.move import stream, switch, view
+from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal, stream, switch, view
 from ansible_collections.pgha.cluster.plugins.module_utils.move.side import Side
 from ansible_collections.pgha.cluster.tests.support.local.moves import HEALTHY, Writers, error_of, pair_with, refusal
 
@@ -22,7 +22,8 @@ class Killed(BaseException):
 
 
 @pytest.fixture(name="pair")
-def following():
+def following(monkeypatch):
+    monkeypatch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])
     with pair_with() as pair:
         yield pair
 
