@@ -58,6 +58,7 @@ def _expand(entry: dict[str, Any], host: str) -> list[dict[str, Any]]:
             {**file, "path": f"{entry['path']}.crt", "content": own["certificate"], "mode": "0644"},
         ]
     wanted |= {"days": int(wanted["days"]), "renew_days": int(wanted["renew_days"]), "renew": boolean(wanted["renew"])}
+    wanted["server_only"] = boolean(wanted.get("server_only", False))
     return [{**entry, "certificate": {**wanted, "names": wanted["names"] or [f"DNS:{wanted['common_name']}"]}}]
 
 
@@ -65,7 +66,7 @@ def _for_the_host(entry: dict[str, Any]) -> dict[str, Any]:
     """Return an entry without the authority's key, which never leaves the controller."""
     if not (wanted := entry.get("certificate")):
         return entry
-    public = {key: wanted[key] for key in ("names", "days", "renew_days", "renew")}
+    public = {key: wanted[key] for key in ("names", "days", "renew_days", "renew", "server_only")}
     return {**entry, "certificate": {**public, "issuers": key_identifiers(wanted["ca_certificate"])}}
 
 

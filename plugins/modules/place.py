@@ -80,6 +80,7 @@ options:
         description:
           - Either C(own), the user's C(certificate) and C(key), or what to issue. That is C(names), C(ca_certificate),
             C(ca_key), and optionally C(common_name), C(days), C(renew_days) and C(renew), even if it is not due.
+          - With C(server_only), no service accepts the certificate from a client.
           - The first authority signs, on the controller, which takes a second module run. A certificate of any of
             them is kept.
         type: dict

@@ -48,6 +48,7 @@
               ca_certificate: "{{ pgbouncer_tls_ca_certificate }}"
               ca_key: "{{ pgbouncer_tls_ca_key }}"
               renew: "{{ pgbouncer_tls_renew }}"
+              server_only: true
           - {path: "{{ __pgbouncer_directory }}/hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'hba.conf.j2') }}"}
           - path: "{{ __pgbouncer_directory }}/pgbouncer.ini"
             mode: "0644"

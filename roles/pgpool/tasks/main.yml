@@ -46,6 +46,7 @@
               ca_certificate: "{{ pgpool_tls_ca_certificate }}"
               ca_key: "{{ pgpool_tls_ca_key }}"
               renew: "{{ pgpool_tls_renew }}"
+              server_only: true
           - {path: "{{ __pgpool_directory }}/pool_hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pool_hba.conf.j2') }}"}
           - path: "{{ __pgpool_directory }}/pgpool.conf"
             mode: "0644"

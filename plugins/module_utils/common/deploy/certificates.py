@@ -64,7 +64,7 @@ def sign(public_key: str, wanted: Mapping[str, Any]) -> str:
         raise ValueError("the key is not that of the first authority")
     key: Any = serialization.load_pem_public_key(public_key.encode())
     issuer, now = bytes.fromhex(key_identifiers(wanted["ca_certificate"])[0]), datetime.now(UTC)
-    certificate = (
+    builder = (
         x509.CertificateBuilder(issuer_name=authority.subject, serial_number=x509.random_serial_number())
         .subject_name(x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, wanted["common_name"])]))
         .public_key(key)
@@ -74,9 +74,12 @@ def sign(public_key: str, wanted: Mapping[str, Any]) -> str:
         .add_extension(x509.SubjectAlternativeName(_general_names(wanted["names"])), critical=False)
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key), critical=False)
         .add_extension(x509.AuthorityKeyIdentifier(issuer, None, None), critical=False)
-        # An Edwards key has a fixed size and its own hash.
-        .sign(signer, hashes.SHA256() if hasattr(signer, "key_size") else None)
     )
+    if wanted.get("server_only"):
+        # etcd, ZooKeeper, Patroni, pgBackRest and PostgreSQL take any other certificate of the authority for a login.
+        builder = builder.add_extension(x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
+    # An Edwards key has a fixed size and its own hash.
+    certificate = builder.sign(signer, hashes.SHA256() if hasattr(signer, "key_size") else None)
     return certificate.public_bytes(serialization.Encoding.PEM).decode()
 
 
@@ -89,7 +92,7 @@ class KeyPair:
         self._new_key, self._new_certificate = Path(f"{self.key}.new"), Path(f"{self.certificate}.new")
 
     def is_due(self, wanted: Mapping[str, Any]) -> bool:
-        """Return whether the certificate is missing, expires soon, or has the wrong names, issuer or key.
+        """Return whether the certificate is missing, expires soon, or has the wrong names, purpose, issuer or key.
 
         A key with another owner or mode is replaced too: a service refuses it, and others may have read it.
         """
@@ -109,9 +112,11 @@ class KeyPair:
             return True
         # Debian 12 has only the naive time, which later versions deprecate.
         expires = getattr(found, "not_valid_after_utc", None) or found.not_valid_after.replace(tzinfo=UTC)
+        server_only = any(isinstance(extension.value, x509.ExtendedKeyUsage) for extension in found.extensions)
         return (
             expires < datetime.now(UTC) + timedelta(days=min(wanted["renew_days"], wanted["days"] // 2))
             or set(names) != set(_general_names(wanted["names"]))
+            or server_only != bool(wanted.get("server_only"))
             or (issuer or b"").hex() not in wanted["issuers"]
             or _public_pem(key) != _public_pem(found)
         )

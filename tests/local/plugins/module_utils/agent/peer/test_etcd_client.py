@@ -3,16 +3,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agent's etcd client against a real etcd."""
 
+import grp
 import http.client
+import os
+import pwd
 import shutil
 import ssl
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
+import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Kind, Outcome, Request
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.etcd_client import NAME, EtcdClient
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy.certificates import KeyPair, sign
+from ansible_collections.pgha.cluster.plugins.module_utils.common.files import FileSpec
 from ansible_collections.pgha.cluster.plugins.module_utils.common.tls import client_context
 from ansible_collections.pgha.cluster.tests.support.local.etcd import gateway_in, running
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ENROL, READ = Request(Kind.ENROL, "store", 1, "n1"), Request(Kind.READ, "store")
@@ -90,3 +98,23 @@ def test_a_server_of_another_authority_is_not_trusted(gateway, tmp_path):
     context = client_context(gateway_in(tmp_path / "other").ca, gateway.certificate, gateway.key)
     with running(gateway, tmp_path / "data"), pytest.raises(ssl.SSLCertVerificationError):
         http.client.HTTPSConnection("127.0.0.1", gateway.port, context=context).connect()
+
+
+def _certificates_in(tasks):
+    for task in tasks:
+        yield from _certificates_in(task.get("block", ()))
+        files = task.get("pgha.cluster.place", {}).get("files", ())
+        yield from (entry["certificate"] for entry in files if "certificate" in entry)
+
+
+def test_etcd_accepts_the_certificate_of_patroni_and_not_that_of_a_proxy(gateway, tmp_path):
+    owner = pwd.getpwuid(os.getuid()).pw_name, grp.getgrgid(os.getgid()).gr_name
+    issuer = {"ca_certificate": Path(gateway.ca).read_text(), "ca_key": Path(gateway.key).read_text()}
+    accepted = {}
+    with running(gateway, tmp_path / "data"):
+        for role, tasks in (("patroni", "configure"), ("pgbouncer", "main"), ("pgpool", "main")):
+            (wanted,) = _certificates_in(yaml.safe_load((PROJECT / f"roles/{role}/tasks/{tasks}.yml").read_text()))
+            pair = KeyPair(FileSpec(tmp_path / role, *owner, 0o600, None))
+            pair.install(sign(pair.draft(), wanted | issuer | {"common_name": role, "names": ["DNS:a"], "days": 1}))
+            accepted[role] = replace(gateway, certificate=str(pair.certificate), key=str(pair.key)).serves("one")
+    assert accepted == {"patroni": True, "pgbouncer": False, "pgpool": False}

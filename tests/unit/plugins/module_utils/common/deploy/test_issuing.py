@@ -58,6 +58,7 @@ def pair(tmp_path):
         ({"names": ["DNS:a"]}, True),
         ({"days": 300}, True),
         ({"renew": True}, True),
+        ({"server_only": True}, True),
     ],
 )
 def test_what_makes_it_due(pair, changed, due):
