@@ -102,18 +102,23 @@
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Stop them, and set the cluster manager's state aside
+    # One node can always read the backups, because the secrets file may be lost.
+    - name: Stop them, delete their secrets, and set the cluster manager's state aside
       pgha.cluster._removal:
         state: cleared
         cluster: "{{ pgha_config.cluster_name }}"
         node: "{{ inventory_hostname in pgha_topology.database }}"
         vips: "{{ pgha_config.vips }}"
         zookeeper: "{{ pgha_config.ports | selectattr('host', 'eq', inventory_hostname) | selectattr('service', 'eq', 'ZooKeeper') | list | length > 0 }}"
+        config: "{{ postgresql_config_directory | default(omit) }}"
+        password_file: "{{ postgresql_password_file | default(omit) }}"
+        stays_primary: "{{ inventory_hostname == __pgha_plan.primary }}"
+        reads_backups: "{{ inventory_hostname in [__pgha_plan.reads_backups, pgha_topology.backup] }}"
       register: __pgha_cleared
 
     - name: Name a host that was not reached
       pgha.cluster.warn:
-        msg: "{{ inventory_hostname }} is unreachable, and still has the cluster's services."
+        msg: "{{ inventory_hostname }} is unreachable, and still has the cluster's services and secrets. Erase its disks."
       when: __pgha_cleared is unreachable
 
     - name: Show what is left

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Removes a standby from the cluster. Remove it from the inventory only afterwards. Its data is kept.
+# Removes a standby from the cluster. Remove it from the inventory only afterwards. Its data is kept, and its secrets are deleted.
 # An interrupted run can be repeated; until then the status reports the unfinished removal.
 #
 #   ansible-playbook -i <inventory> playbooks/remove_standby.yml -e pgha_target=n3 [--check --diff]
@@ -85,6 +85,15 @@
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: leave
       when: inventory_hostname == pgha_config.target
+
+    - name: Stop its proxies, and delete its passwords and keys
+      pgha.cluster._removal:
+        state: left
+        cluster: "{{ pgha_config.cluster_name }}"
+        node: true
+        config: "{{ postgresql_config_directory | default(omit) }}"
+        password_file: "{{ postgresql_password_file | default(omit) }}"
+      when: inventory_hostname == pgha_config.target and not ansible_check_mode
 
 - name: Resolve the configuration without the node
   ansible.builtin.import_playbook: validate.yml

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: _removal
 short_description: Take a host out of its cluster for good
 description:
-  - One step of C(remove_cluster.yml). It deletes no data and no backup.
+  - One step of C(remove_cluster.yml) or C(remove_standby.yml). It deletes no data and no backup.
 extends_documentation_fragment:
   - pgha.cluster.attributes.private
 attributes:
@@ -23,9 +23,9 @@ attributes:
 options:
   state:
     description: V(stopped) stops a standby, V(plain) restarts the primary under systemd, and V(cleared) stops the
-      remaining services.
+      remaining services and deletes their secrets. V(left) does so for one standby whose cluster goes on.
     type: str
-    choices: [stopped, plain, cleared]
+    choices: [stopped, plain, cleared, left]
     required: true
   cluster:
     description: The name of the cluster.
@@ -52,6 +52,22 @@ options:
     description: Whether the host runs the cluster's ZooKeeper.
     type: bool
     default: false
+  config:
+    description: PostgreSQL's configuration directory, if it is not below C(/etc/postgresql).
+    type: str
+    default: ""
+  password_file:
+    description: The password file of C(postgres).
+    type: path
+    default: /var/lib/postgresql/.pgpass
+  stays_primary:
+    description: Whether its PostgreSQL keeps running, and so keeps its key and its exporter.
+    type: bool
+    default: false
+  reads_backups:
+    description: Whether it keeps its access to the backup repositories.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -69,19 +85,23 @@ done:
   elements: str
 """
 
+from dataclasses import fields
 from pathlib import Path
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.node.removal import Instance, Removal
+from ..module_utils.node.removal import Duties, Instance, Removal
 
 
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Run one step."""
     removal, given = Removal(params["cluster"], runner), params["postgres"]
+    duties = Duties(**{duty.name: params[duty.name] for duty in fields(Duties)})
     if params["state"] == "cleared":
-        removal.clear_host(params["vips"], node=params["node"], zookeeper=params["zookeeper"])
+        removal.clear_host(params["vips"], duties)
+    elif params["state"] == "left":
+        removal.leave(duties)
     else:
         data, binaries, config = (Path(given[key]) for key in ("data", "binaries", "config"))
         instance = Instance(given["unit"], data, binaries, config, int(given["port"]))
@@ -95,13 +115,17 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     arguments = {
-        "state": {"type": "str", "choices": ["stopped", "plain", "cleared"], "required": True},
+        "state": {"type": "str", "choices": ["stopped", "plain", "cleared", "left"], "required": True},
         "cluster": {"type": "str", "required": True},
         "postgres": {"type": "dict"},
         "slots": {"type": "list", "elements": "str", "default": []},
         "vips": {"type": "list", "elements": "str", "default": []},
         "node": {"type": "bool", "default": False},
         "zookeeper": {"type": "bool", "default": False},
+        "config": {"type": "str", "default": ""},
+        "password_file": {"type": "path", "default": Duties.password_file, "no_log": False},
+        "stays_primary": {"type": "bool", "default": False},
+        "reads_backups": {"type": "bool", "default": False},
     }
     required = [("state", "stopped", ["postgres"]), ("state", "plain", ["postgres"])]
     run_module(arguments, lambda module: work(module.params, run), required_if=required, supports_check_mode=False)

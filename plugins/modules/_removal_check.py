@@ -47,6 +47,10 @@ standbys:
   returned: success
   type: list
   elements: str
+reads_backups:
+  description: The node that keeps its access to the backup repositories.
+  returned: success
+  type: str
 lines:
   description: The plan.
   returned: success
@@ -77,7 +81,9 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     ]
     ends = "follows its source" if cluster.follows else "mounts its disk"
     lines = lines if primary else [*lines[1:-2], f"The cluster no longer {ends}. No data is deleted."]
-    return {"changed": False, "primary": primary, "standbys": standbys, "lines": lines}
+    reader = primary or next(iter(standbys), "")
+    lines.append(f"The cluster's secrets are deleted. Of the nodes, only {reader} can still read the backups.")
+    return {"changed": False, "primary": primary, "standbys": standbys, "reads_backups": reader, "lines": lines}
 
 
 ARGUMENTS: dict[str, Any] = {

@@ -17,6 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import 
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.failures.pacemaker import must_fail_over_to_a_lagging_standby
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.steps import must_hold_no_secret
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import DATABASE_SERVERS, Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -212,6 +213,7 @@ def test_a_node_is_removed_under_load_even_after_an_interruption(
     # The node keeps its data, and nothing there would start PostgreSQL.
     third.must("test -s /var/lib/postgresql/*/main/global/pg_control")
     assert third.ssh("pgrep -x postgres").rc == 1
+    must_hold_no_secret(third)
     for unit in ("pacemaker", "corosync"):
         assert third.ssh(f"systemctl is-enabled {unit}").stdout.strip() == "disabled"
 

@@ -11,6 +11,7 @@ from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, wait_until_ok
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.steps import must_hold_no_secret
 from ansible_collections.pgha.cluster.tests.support.servers import health
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import DATABASE_SERVERS
 from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
@@ -161,6 +162,7 @@ def test_a_node_is_added_and_removed(clients, fault_log):
         assert "runs one of the three servers" in three.run("remove_standby", pgha_target="n2").errors
         three.must("remove_standby", pgha_target="n3")
         assert clients.lab["n3"].ssh("systemctl start patroni; pgrep -x 'postgres|patroni'").rc == 1
+        must_hold_no_secret(clients.lab["n3"])
     finally:
         clients.playbooks, clients.database = two, DATABASE_SERVERS
         two.must("lab", lab_drop=["n3"])

@@ -12,15 +12,19 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import glob
+import re
 import shutil
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ..common.deploy.placement import with_block
 from ..common.errors import PghaError
-from ..common.files import write_atomically
+from ..common.files import edit, write_atomically
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import properties_of, show
 from ..common.wait import wait_until
@@ -51,7 +55,13 @@ MANAGER_STATE = (
     "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",
 )  # fmt: skip
 """Set aside, so that a later deploy finds an existing database and no cluster."""
-CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/pgha/control.json", "/etc/pgha/site", "/etc/apt/apt.conf.d/52pgha")
+NODE_SECRETS = (
+    "etc/pgha/fencing", "etc/pgha/fence.json", "etc/pgha/control.json", "etc/pgha/hooks.json", "etc/pgha/site",
+    "etc/pgha/agent.json", "etc/pgha/agent/*.key*", "etc/pgha/patroni/*.key*", "var/lib/pgha/patroni/pgpass",
+)  # fmt: skip
+"""Patterns below the root directory. The draft of a new key ends with ``.key.new``."""
+EXPORTER_PASSWORD = "etc/pgha/postgres-exporter.password"
+_DRBD_SECRET = re.compile(r" *cram-hmac-alg .*\n *shared-secret .*\n")
 _STANDBY = (State.STANDBY, State.STANDBY_STOPPED)
 
 
@@ -66,19 +76,38 @@ class Instance:
     port: int
 
 
+@dataclass(frozen=True)
+class Duties:
+    """What a host has done for the cluster, and what it goes on doing.
+
+    :ivar config: PostgreSQL's configuration directory, if it is not below ``/etc/postgresql``.
+    :ivar stays_primary: its PostgreSQL and that exporter keep running.
+    :ivar reads_backups: it keeps its access to the repositories.
+    """
+
+    node: bool = False
+    zookeeper: bool = False
+    config: str = ""
+    password_file: str = "/var/lib/postgresql/.pgpass"
+    stays_primary: bool = False
+    reads_backups: bool = False
+
+
 @dataclass
 class Removal:
     """The removal on one host.
 
     :ivar done: what was changed.
+    :ivar root: the directory below which secrets are deleted.
     """
 
     cluster: str
     runner: Runner
     done: list[str] = field(default_factory=list)
+    root: Path = Path("/")
 
     def _run(self, *argv: str) -> None:
-        step = "fix the reported error, and run remove_cluster.yml again"
+        step = "fix the reported error, and run the playbook again"
         output_of(argv, f"{argv[0]} failed.", timeout=STOP_SECONDS, runner=self.runner, next_step=step)
 
     def _disable(self, units: Iterable[str]) -> None:
@@ -165,31 +194,81 @@ class Removal:
                     shutil.chown(path, seen.st_uid, seen.st_gid)
                 self.done.append(f"moved {path} to {kept}")
 
-    def clear_host(self, vips: Sequence[str], *, node: bool, zookeeper: bool) -> None:
+    def _delete(self, paths: Iterable[Path]) -> None:
+        for path in paths:
+            if path.exists():
+                (shutil.rmtree if path.is_dir() and not path.is_symlink() else Path.unlink)(path)
+                self.done.append(f"removed {path}")
+
+    def _strip(self, path: Path, without: Callable[[str], str]) -> None:
+        text = path.read_text(encoding="utf-8", errors="surrogateescape") if path.is_file() else ""
+        if without(text) != text:
+            edit(path, without)
+            self.done.append(f"removed the cluster's secrets from {path}")
+
+    def delete_secrets(self, duties: Duties) -> None:
+        """Delete the passwords and keys that the host no longer needs. Those of other clusters stay."""
+        patterns = [f"etc/pgha/etcd/{self.cluster}/*.key*"]
+        if duties.zookeeper:
+            patterns.append("etc/pgha/zookeeper/*.key*")
+        if not duties.reads_backups:
+            for stanza in (self.cluster, self.cluster + SECOND):
+                patterns += [f"etc/pgbackrest/conf.d/pgha-{stanza}.conf", f"etc/pgha/backup/{stanza}.key*"]
+        if (self.root / f"etc/pgha-proxy.{self.cluster}").exists():
+            # The marker last, so that an interrupted run is completed.
+            patterns += ["etc/pgha-pgbouncer", "etc/pgha-pgpool", f"etc/pgha-proxy.{self.cluster}"]
+        if duties.node:
+            patterns += NODE_SECRETS
+            self._strip(self.root / duties.password_file.lstrip("/"), _without_our_block)
+        if duties.node and not duties.stays_primary:
+            # A major upgrade leaves the old version's directory behind.
+            directories = ["etc/postgresql/*/*", *filter(None, [glob.escape(duties.config.strip("/"))])]
+            patterns += [EXPORTER_PASSWORD, *(f"{directory}/pgha-server.key*" for directory in directories)]
+        corosync = self.root / "etc/corosync/corosync.conf"
+        if duties.node and corosync.exists() and f"cluster_name: {self.cluster}\n" in corosync.read_text("utf-8"):
+            patterns += ["etc/corosync/authkey", "etc/corosync/qdevice/net/nssdb"]
+            self._strip(self.root / "etc/drbd.d/global_common.conf", partial(_DRBD_SECRET.sub, ""))
+        self._delete([path for pattern in patterns for path in self.root.glob(pattern)])
+
+    def _stop_users_of_secrets(self, duties: Duties) -> None:
+        proxy = Path(f"/etc/pgha-proxy.{self.cluster}").exists()
+        if (duties.node or proxy) and (UNITS / "keepalived.service.d/pgha.conf").exists():
+            self._disable(["keepalived"])
+        if proxy:
+            self._disable(PROXIES)
+        if duties.node and not duties.stays_primary and (self.root / EXPORTER_PASSWORD).exists():
+            self._disable(["prometheus-postgres-exporter"])
+
+    def leave(self, duties: Duties) -> None:
+        """Finish the removal of one standby, whose cluster manager has stopped."""
+        self._stop_users_of_secrets(duties)
+        # First, so that no later playbook inspects it as a deployed node.
+        self._set_aside([Path("/etc/pgha/node.json")])
+        self._delete([Path(f"/var/lib/pgha-deploy-{self.cluster}.json")])
+        self.delete_secrets(duties)
+
+    def clear_host(self, vips: Sequence[str], duties: Duties) -> None:
         """Stop the rest. A witness or a repository host keeps what it runs for other clusters."""
-        proxy = Path(f"/etc/pgha-proxy.{self.cluster}")
+        node, zookeeper = duties.node, duties.zookeeper
         for unit in (f"pgha-backup-{self.cluster}", f"pgha-backup-{self.cluster}{SECOND}"):
             timers = [f"{unit}-{job}.timer" for job in ("full", "incremental", "verify", "check")]
             self._disable([*(timer for timer in timers if (UNITS / timer).exists()), f"{unit}-server"])
         self._disable([f"pgha-relay-{self.cluster}", f"pgha-etcd-{self.cluster}"])
-        if (node or proxy.exists()) and (UNITS / "keepalived.service.d/pgha.conf").exists():
-            self._disable(["keepalived"])
-        self._disable([*PROXIES * proxy.exists(), *ON_NODES * node, *["pgha-zookeeper"] * zookeeper])
+        self._stop_users_of_secrets(duties)
+        self._disable([*ON_NODES * node, *["pgha-zookeeper"] * zookeeper])
         for vip in vips:
             if self.runner(["ip", "-oneline", "address", "show", "to", vip], timeout=10).stdout:
                 self._run("ip", "address", "flush", "to", vip)
                 self.done.append(f"removed the VIP {vip}")
+        self.delete_secrets(duties)
         self._set_aside(map(Path, [*MANAGER_STATE * node, *["/var/lib/pgha-zookeeper"] * zookeeper]))
         self._set_aside([Path(f"/var/lib/pgha-etcd-{self.cluster}")])
-        for path in (
-            proxy,
-            Path(f"/var/lib/pgha-deploy-{self.cluster}.json"),
-            *map(Path, CREDENTIALS_AND_HOLDS * node),
-            # pgha-guard would restore its record from the copy there.
-            *[Path("/run/pgha-guard")] * node,
-            # pgha-disk-watch would take a new disk without this node's key for a fencing.
-            *[Path("/run/pgha-disk-watch")] * node,
-        ):
-            if path.exists():
-                (shutil.rmtree if path.is_dir() else Path.unlink)(path)
-                self.done.append(f"removed {path}")
+        self._delete([Path(f"/var/lib/pgha-deploy-{self.cluster}.json")])
+        if node:
+            # pgha-guard would restore its record from the copy in /run, and pgha-disk-watch would take a new disk
+            # without this node's key for a fencing.
+            self._delete(map(Path, ("/etc/apt/apt.conf.d/52pgha", "/run/pgha-guard", "/run/pgha-disk-watch")))
+
+
+def _without_our_block(text: str) -> str:
+    return with_block(text.encode(errors="surrogateescape"), b"", on_top=True).decode(errors="surrogateescape")

@@ -25,9 +25,10 @@ def _target(node: NodeState) -> Reason:
     if node.is_primary:
         return unsafe("is_primary", f"{name} is the primary: run switchover.yml first.")
     if node.role is not Role.UNKNOWN:
-        return safe("answers", f"{name} is reachable: PostgreSQL and the cluster manager will be stopped there.")
+        return safe("answers", f"{name} is reachable: its services will be stopped, and its secrets deleted.")
     if state is Membership.OFFLINE:
-        return safe("proven_off", f"{name} is unreachable, and the cluster reports it as offline.")
+        kept = "It keeps the cluster's secrets, so erase its disks."
+        return safe("proven_off", f"{name} is unreachable, and the cluster reports it as offline. {kept}")
     return unknown(
         "not_proven_off", f"{name} is unreachable and not confirmed to be off ({state}); it may still be running."
     )

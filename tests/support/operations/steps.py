@@ -209,6 +209,13 @@ def must_serve_driver(application: Application, driver: str, entry: str) -> None
         assert drivers.DRIVERS[driver](host, application.login(port), statements) == drivers.EXPECTED, (driver, entry)
 
 
+def must_hold_no_secret(server: Server) -> None:
+    """Every file of ours that not all users may read is gone from a removed standby."""
+    places = "/etc/pgha* /etc/pgbackrest /etc/corosync /etc/postgresql/*/*/pgha-*"
+    assert server.ssh(f"find {places} -type f ! -perm -o=r").stdout.split() == []
+    assert "pgha_" not in server.ssh("cat /var/lib/postgresql/.pgpass").stdout
+
+
 def must_remove_cluster(application: Application) -> None:
     """Remove the cluster, and reboot all servers. Only the primary may come up, and it needs no other host."""
     cluster = application.cluster
@@ -227,6 +234,7 @@ def must_remove_cluster(application: Application) -> None:
     assert application.ask("INSERT INTO last_commit VALUES (2); SELECT sum(n) FROM last_commit", primary) == "3"
     assert application.ask("SELECT count(*) FROM pg_replication_slots", primary) == "0"
     assert standby.must("ls /var/lib/postgresql/*/main/global/pg_control")
+    must_hold_no_secret(standby)
     assert standby.ssh("pg_ctlcluster $(pg_lsclusters -h | cut -d' ' -f1) main start").rc != 0
     for server in cluster.lab:
         active = server.must(
