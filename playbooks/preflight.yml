@@ -71,6 +71,7 @@
       pgha.cluster._preflight_check:
         hosts: "{{ hostvars | pgha.cluster._probed(pgha_topology) }}"
         ports: "{{ pgha_config.ports }}"
+        drbd_exposed_on: "{{ pgha_config.drbd_exposed_on }}"
         since: "{{ pgha_topology.addresses | map('extract', hostvars, '__pgha_probed_at') | select('defined') | sort | first | default(0) }}"
       register: __pgha_preflight
 

@@ -87,6 +87,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         validated = self._value("'summary' in pgha_config")
         for suffix, backup in self._repositories() if validated and "new_keys" not in accept else ():
             identity.refuse_another_encryption(hosts, backup["path"], encrypt=backup["encrypt"], suffix=suffix)
+        if validated:
+            identity.refuse_exposed_drbd(hosts, self._value("pgha_config.drbd_exposed_on"))
         if path.is_file():
             secrets = secrets_file.with_lineage(secrets_file.as_text(self._value("pgha_secrets")), path)
             identity.refuse_other_secrets(hosts, str(path), secrets, accept)

@@ -24,6 +24,7 @@ from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
 from ..module_utils.inventory.network import monitoring_layout
 from ..module_utils.inventory.network.ports import ports
+from ..module_utils.inventory.network.rules import subnets_of
 from ..module_utils.inventory.postgresql.certificates import authority
 from ..module_utils.inventory.postgresql.layout_rules import layout_problems
 from ..module_utils.inventory.proxy import layout as proxy_layout
@@ -113,6 +114,13 @@ class Resolver:
             variables=self._hostvars[self._host],
             settings=self["postgresql_settings"],
         )
+
+    def drbd_exposed_on(self) -> list[str]:
+        """Return the clients' subnets if DRBD would replicate over them, unless the operator has accepted that."""
+        uses_drbd = not self["capabilities"]["streaming"] and self["storage"] == "replicated"
+        if not uses_drbd or "replication" in self["networks"] or "unencrypted_drbd" in self["accept"]:
+            return []
+        return [str(subnet) for subnet in subnets_of(self["networks"])[0].get("public", ())]
 
     def etcd_layout(self) -> dict[str, Any]:
         """Return where etcd runs; empty without it."""
@@ -229,7 +237,7 @@ DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
-    "copy_target", "move",
+    "copy_target", "move", "drbd_exposed_on",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

@@ -30,6 +30,11 @@ options:
     description: The controller's time before the probes.
     type: float
     required: true
+  drbd_exposed_on:
+    description: The clients' subnets, if DRBD would replicate over them.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -83,7 +88,7 @@ def _host(given: dict[str, Any]) -> Host:
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     hosts, ports = list(map(_host, params["hosts"])), [Port(**port) for port in params["ports"]]
-    found = list(findings(hosts, ports, (params["since"], time.time())))
+    found = list(findings(hosts, ports, (params["since"], time.time()), params.get("drbd_exposed_on", ())))
     obstacles = [reason for reason in found if reason.value is not Value.SAFE]
     lines = [f"Obstacle: {reason.message}" for reason in obstacles]
     lines += [f"Note: {reason.message}" for reason in found if reason.value is Value.SAFE]
@@ -95,6 +100,7 @@ ARGUMENTS: dict[str, Any] = {
     "hosts": {"type": "list", "elements": "dict", "required": True},
     "ports": {"type": "list", "elements": "dict", "required": True},
     "since": {"type": "float", "required": True},
+    "drbd_exposed_on": {"type": "list", "elements": "str", "default": []},
 }
 
 

@@ -80,6 +80,7 @@ from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.system import host_probes as probes
 from ..module_utils.fencing import trial
 from ..module_utils.postgres.config import locales
+from ..module_utils.storage.drbd import exposure
 
 
 def work(params: dict[str, Any], scratch: str, runner: Runner) -> dict[str, Any]:
@@ -107,6 +108,7 @@ def work(params: dict[str, Any], scratch: str, runner: Runner) -> dict[str, Any]
             "unknown_locales": locales.unknown(locales.missing(runner, params["database_locales"])),
             "removes_ipc": probes.removes_ipc(logind),
             "fencing": list(fencing),
+            "drbd": exposure.addresses() if probes.is_root() else [],
         }
     return {"changed": False, "host": {**host, "started": started, "ended": time.time()}}
 

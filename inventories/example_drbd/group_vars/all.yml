@@ -31,7 +31,7 @@ pgha_failure_tolerance_seconds: 5
 # The networks of the cluster. Replication should have its own cable. Management is optional, but it is the route to the BMCs,
 # which must stay reachable when the other networks fail. You can add further networks; every network in which all nodes have an
 # address carries heartbeats.
-# Two address ranges are required. For nodes with a single network, see docs/guides/networks.md#a-single-network
+# DRBD does not encrypt, so public and replication are both required: docs/guides/networks.md#drbd
 pgha_networks:
   public: 198.51.100.0/24
   replication: 203.0.113.0/24

@@ -148,7 +148,7 @@ _CLUSTER = {
                 "routed subnets, which needs `vote` without VIPs, or `patroni`.",
                 required=True,
             ),
-            "replication": Key("str", "A separate network for streaming replication or DRBD."),
+            "replication": Key("str", "A separate network for streaming replication. DRBD needs one."),
             "management": Key("str", "The network of the BMCs, and the preferred route to the witness."),
         },
     ),
@@ -203,7 +203,7 @@ _CLUSTER = {
     "secrets_file": Variable(
         "path",
         "The file on the controller that holds the cluster's passwords and keys. The first deploy creates it with mode "
-        "0600. It may be encrypted with `ansible-vault`.",
+        "0600. It is encrypted if that run has a vault password, and otherwise git ignores it.",
         spellings.text,
         default="",
         required=True,
@@ -679,6 +679,7 @@ _RUN = {
             "new_passwords": "The passwords in the secrets file replace different ones on the hosts.",
             "new_keys": "So do its keys and its authority. That interrupts a running cluster, and makes encrypted "
             "backups unreadable.",
+            "unencrypted_drbd": "Without a replication network, DRBD sends every block over the clients' network.",
             "long_transaction": "A long-running transaction is aborted.",
             "backup_running": "A running base backup is interrupted.",
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
@@ -710,6 +711,8 @@ _RUN = {
             "rebuild_standby",
             "remove_cluster",
             "end_move",
+            "preflight",
+            "restore",
         ),
     ),
     "accept_loss": Variable(

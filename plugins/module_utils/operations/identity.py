@@ -11,12 +11,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.unknown import Unknown
 from ..inventory.postgresql.certificates import is_key_of, is_ours, pem_certificates
 from ..stacks.installed import AUTHORITY, Installed
+from ..storage.drbd import exposure
 
 PASSWORDS = ("replication_password", "rewind_password", "monitor_password")
 AUTHORITY_KEY = "tls_ca_key"
@@ -90,6 +91,12 @@ def refuse_another_encryption(hosts: Hosts, repository: str, *, encrypt: bool, s
                 f"{'without' if encrypt else 'with'} encryption. Its backups would become unreadable.",
                 next_step=f"set it back, or start a new repository with another {variable}.path. {UNCHANGED}",
             )
+
+
+def refuse_exposed_drbd(hosts: Hosts, public: Sequence[str]) -> None:
+    """Refuse to begin replicating over these subnets."""
+    if exposure.is_new(public, (address for host in hosts.values() for address in host.drbd)):
+        raise PghaError(exposure.DANGER, next_step=f"{exposure.WAY_OUT}. {UNCHANGED}")
 
 
 def refuse_to_generate(hosts: Hosts, path: str, accept: Collection[str]) -> None:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 
 from ..common.verdict import Reason, safe, unsafe
 from ..model.ports import Port
+from ..storage.drbd import exposure
 
 PYTHON = (3, 11)
 TESTED = ("Debian 12", "Debian 13")
@@ -53,6 +54,7 @@ class Probes:
     unknown_locales: Sequence[str] = ()
     removes_ipc: bool = False
     fencing: Sequence[FenceAnswer] = ()
+    drbd: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -144,10 +146,13 @@ def _fencing(name: str, found: Probes, reached: set[str]) -> Iterator[Reason]:
             )
 
 
-def findings(hosts: Sequence[Host], ports: Sequence[Port], window: tuple[float, float]) -> Iterator[Reason]:
+def findings(
+    hosts: Sequence[Host], ports: Sequence[Port], window: tuple[float, float], drbd_exposed_on: Sequence[str] = ()
+) -> Iterator[Reason]:
     """Yield each obstacle as unsafe, and each remark as safe.
 
     :param window: the controller's time before and after the probes.
+    :param drbd_exposed_on: the clients' subnets, if DRBD would use them.
     """
     reached = {host.name for host in hosts if host.platform}
     probed = {host.name: host.probes for host in hosts if host.probes}
@@ -164,6 +169,8 @@ def findings(hosts: Sequence[Host], ports: Sequence[Port], window: tuple[float, 
     if len(set(kinds.values())) > 1:
         listing = ", ".join(f"{kind} on {name}" for name, kind in kinds.items())
         yield unsafe("platform", f"The nodes need the same release and architecture, but there is {listing}.")
+    if exposure.is_new(drbd_exposed_on, (address for found in probed.values() for address in found.drbd)):
+        yield unsafe("unencrypted_drbd", f"{exposure.DANGER} Next: {exposure.WAY_OUT}.")
     own = {vip for found in probed.values() for vip in found.own_vips}
     for vip in sorted({vip for found in probed.values() for vip in found.taken_vips} - own):
         yield unsafe("vip", f"Another machine answers on the VIP {vip}; choose an unused address.")

@@ -19,6 +19,7 @@ from typing import Any
 
 from ..common.unknown import Unknown
 from ..model.backups import SECOND
+from ..storage.drbd import exposure
 
 AUTHORITY = "tls_ca_certificate"
 _AGENT = "etc/pgha/agent.json"
@@ -34,11 +35,13 @@ class Installed:
     :ivar identity: the values that a deploy cannot change, by variable.
     :ivar secrets: the name in the secrets file, the value, and the file that holds it.
     :ivar encrypted: whether each backup repository is, by its path and the suffix of its stanza.
+    :ivar drbd: the addresses between which it replicates.
     """
 
     identity: dict[str, str] = field(default_factory=dict)
     secrets: list[tuple[str, str, str]] = field(default_factory=list)
     encrypted: dict[str, bool] = field(default_factory=dict)
+    drbd: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -62,12 +65,14 @@ class Host:
             identity = self._identity() if self.node else {}
             secrets += self._of_any_host()
             secrets += self._of_node(identity) if self.node else ()
+            drbd = exposure.addresses(self.root) if self.node else []
         except (OSError, ValueError) as error:
             return Unknown(str(error))
         return Installed(
             {name: value for name, value in identity.items() if value},
             [(name, value, "/" + path.lstrip("/")) for name, value, path in secrets if value],
             encrypted,
+            drbd,
         )
 
     def _text(self, path: str) -> str:

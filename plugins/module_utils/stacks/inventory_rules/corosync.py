@@ -15,6 +15,7 @@ from typing import ClassVar
 
 from ...common.timeouts import Profile
 from ...model.inventory import Host, Inventory, Problem
+from ...storage.drbd import exposure
 from .base import InventoryRules
 
 STABLE = ("/dev/disk/by-id/", "/dev/disk/by-path/", "/dev/mapper/")
@@ -143,6 +144,12 @@ class DrbdRules(CorosyncRules):
         yield from invalid
         if self.has_shared_disk(inventory) and not invalid:
             yield from _shared_disk_problems(inventory)
+
+    def warnings(self, inventory: Inventory) -> Iterator[str]:
+        """Also warn about DRBD on the clients' network. Only the deploy knows whether the cluster is new."""
+        yield from super().warnings(inventory)
+        if not self.has_shared_disk(inventory) and "replication" not in inventory.values["networks"]:
+            yield f"{exposure.DANGER} A new cluster is refused: see docs/guides/networks.md#drbd."
 
     def fencing_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Skip the general rule on a shared disk: it suggests pgha_accept_split_brain, which is refused there."""

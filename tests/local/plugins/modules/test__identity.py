@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The controller's plays of the check and of the recovery, with what was read from a directory per host."""
 
+import json
+
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.modules._identity_info import result_of
@@ -67,3 +69,33 @@ def test_recovery_skips_no_host_by_itself(playbooks):
 def test_no_option_skips_the_check(playbooks, tmp_path, options):
     secrets_file(tmp_path / "secrets.yml", new_secrets())
     assert "belongs to another cluster" in playbooks.run("private/_identity", *options).errors
+
+
+@pytest.mark.parametrize(
+    ("address", "accept", "refused"),
+    [("", [], True), ("198.51.100.11", [], False), ("", ["unencrypted_drbd"], False)],
+    ids=["new", "running", "accepted"],
+)
+def test_drbd_does_not_begin_to_replicate_over_the_clients_network(tmp_path, address, accept, refused):
+    files = {"etc/drbd.d/global_common.conf": "shared-secret", "etc/drbd.d/a.res": f" address ipv4 {address}:7788;"}
+    found = result_of(host_with(tmp_path / "root", files if address else {}))["installed"]
+    nodes = {
+        f"db{number}": {"pgha_addresses": {"public": f"198.51.100.1{number}"}, "pgha_disk": "/dev/vdb"}
+        for number in (1, 2)
+    }
+    variables = {
+        "pgha_stack": "drbd", "pgha_cluster_name": "orders", "pgha_primary": "db1", "pgha_accept": accept,
+        "pgha_networks": {"public": "198.51.100.0/24"}, "pgha_virtual_addresses": {"write": "198.51.100.100"},
+        "pgha_accept_split_brain": True, "pgha_secrets_file": str(tmp_path / "secrets.yml"),
+        "__pgha_installed": {"installed": found},
+    }  # fmt: skip
+    (tmp_path / "hosts.json").write_text(json.dumps({"all": {"vars": variables}, "pgha_database": {"hosts": nodes}}))
+    check = yaml.safe_load((PLAYBOOKS / "private/_identity.yml").read_text().replace("../", f"{PLAYBOOKS}/"))[-1]
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"import_playbook": str(PLAYBOOKS / "validate.yml")}, check]))
+
+    class OnTheController(Playbooks):
+        def reference(self, playbook):
+            return str(tmp_path / "play.yml")
+
+    result = OnTheController(tmp_path / "hosts.json", {}).run("deploy")
+    assert (result.rc != 0, "pgha_accept=unencrypted_drbd" in result.output) == (refused, refused), result.output

@@ -16,14 +16,16 @@ DEBIAN = {"os_family": "Debian", "distribution": "Debian", "distribution_major_v
 DEVICE = {"name": "bmc", "server": "n2", "agent": "fence_ipmilan"}
 
 
-def obstacles(facts=None, clock=0, other=None, **probes):
+def obstacles(facts=None, clock=0, other=None, exposed=(), **probes):
     def host(name, facts, probes, now):
         found = {"started": now, "ended": now, "blocked": [], "fencing": [], **probes}
         return {"name": name, "node": True, "facts": DEBIAN | facts, "probes": found}
 
     now = time.time()
     hosts = [host("n1", facts or {}, probes, now + clock), host("n2", {}, other or {}, now)]
-    return _preflight_check.decide({"hosts": hosts, "ports": [PORT], "since": now})["obstacles"]
+    return _preflight_check.decide({"hosts": hosts, "ports": [PORT], "since": now, "drbd_exposed_on": exposed})[
+        "obstacles"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -40,6 +42,9 @@ def obstacles(facts=None, clock=0, other=None, **probes):
         ({"listeners": {"5432/tcp": "postgresql@15-main.service", "22/tcp": "ssh.service"}}, []),
         ({"taken_vips": ["10.0.0.100"]}, ["vip"]),
         ({"taken_vips": ["10.0.0.100"], "other": {"own_vips": ["10.0.0.100"]}}, []),
+        ({"exposed": ["10.0.0.0/24"]}, ["unencrypted_drbd"]),
+        ({"exposed": ["10.0.0.0/24"], "other": {"drbd": ["10.0.0.11", "10.0.0.12"]}}, []),
+        ({"exposed": ["10.0.0.0/24"], "drbd": ["10.0.1.11", "fd00::1"]}, ["unencrypted_drbd"]),
         ({"fencing": [DEVICE]}, []),
         ({"fencing": [{**DEVICE, "power": "off"}]}, ["fencing"]),
         ({"root": False, "removes_ipc": True, "blocked": [PORT]}, ["root", "remove_ipc", "firewall"]),
