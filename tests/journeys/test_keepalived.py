@@ -1,18 +1,29 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_keepalived with a busy application: a switchover, a crash, a hung disk and a power cut."""
+"""example_keepalived with proxy hosts, monitoring and a busy application: a switchover, a crash, a power cut."""
 
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import sickness
 from ansible_collections.pgha.cluster.tests.support.operations import steps
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXY_PAIR, Example
 
-EXAMPLE = Example("keepalived", "jkeepalived", "10.152", disks=("/var",))
+EXAMPLE = Example("keepalived", "jkeepalived", "10.152", additions=(PROXY_PAIR,), disks=("/var",))
 
 
-def test_deploy(application):
+def holders_of_the_proxy_vip(cluster):
+    return [server.name for server in cluster.lab if f"{cluster.prefix}.0.120/" in server.must("ip address")]
+
+
+def test_deploy(cluster, application):
+    cluster.declare("monitoring", {"pgha_monitoring": True})
     must_deploy_and_start(application)
+
+
+def test_a_thorough_deploy_changes_nothing(cluster):
+    [holder] = holders_of_the_proxy_vip(cluster)
+    again = cluster.playbooks.must("deploy", pgha_thorough=True)
+    assert (holders_of_the_proxy_vip(cluster), again.changes) == ([holder], [])
 
 
 def test_switchover(application):

@@ -12,18 +12,10 @@ from ansible_collections.pgha.cluster.tests.support.clients.application import m
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers import apt_repository
-from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, PROXY_PAIR, Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.reboots import rebooting
 
-PROXY_PAIR = """
-all:
-  vars: {pgha_haproxy: true, pgha_pgbouncer: true, pgha_proxy_vip: {prefix}.0.120}
-pgha_proxy:
-  hosts:
-    proxy1: {ansible_host: {prefix}.2.21, pgha_addresses: {public: {prefix}.0.21, management: {prefix}.2.21}}
-    proxy2: {ansible_host: {prefix}.2.22, pgha_addresses: {public: {prefix}.0.22, management: {prefix}.2.22}}
-"""
 EXAMPLE = Example("vote", "jlife", "10.159", additions=(BACKUPS, PROXY_PAIR))
 FILES = "find /etc /usr/local /var/lib/dpkg -type f -printf '%p %T@\\n' | sort | md5sum"
 VERSION = "dpkg-query --show --showformat='${Version}' "

@@ -54,6 +54,15 @@ pgha_proxy:
       pgha_addresses: {public: {prefix}.0.21, management: {prefix}.2.21}
 """
 """An addition to an example: a host with every proxy."""
+PROXY_PAIR = """
+all:
+  vars: {pgha_haproxy: true, pgha_pgbouncer: true, pgha_proxy_vip: {prefix}.0.120}
+pgha_proxy:
+  hosts:
+    proxy1: {ansible_host: {prefix}.2.21, pgha_addresses: {public: {prefix}.0.21, management: {prefix}.2.21}}
+    proxy2: {ansible_host: {prefix}.2.22, pgha_addresses: {public: {prefix}.0.22, management: {prefix}.2.22}}
+"""
+"""An addition to an example: two proxy hosts that share a VIP."""
 THIRD_NODE = """
 pgha_database:
   hosts:
