@@ -78,3 +78,6 @@
         path: "{{ item }}"
         state: absent
       loop: ["{{ __pgha_move_ca_file }}", /var/run/postgresql/pgha-move.lock, /var/run/postgresql/pgha-move.follower]
+
+- name: Show the status
+  ansible.builtin.import_playbook: private/_status.yml

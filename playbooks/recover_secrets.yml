@@ -25,13 +25,20 @@
   gather_facts: false
   vars_files: [vars/cluster.yml]
   tasks:
-    - name: Generate what no host has, or read it from the file of the other site
+    - name: Read what no host has from the file of the other site
       ansible.builtin.include_role:
         name: pgha.cluster.secrets
-        tasks_from: "{{ 'main' if pgha_config.recover_with else 'values' }}"
       vars:
         secrets_file: "{{ pgha_config.recover_with | expanduser | realpath }}"
         secrets_new_cluster: false
+      when: pgha_config.recover_with | length > 0
+
+    - name: Generate what no host has
+      ansible.builtin.include_role:
+        name: pgha.cluster.secrets
+        tasks_from: values
+      when: not pgha_config.recover_with
+      vars:
         # TLS libraries look an issuer up by its name, so the old and the new authority must not share one.
         secrets_cluster_name: "{{ pgha_config.cluster_name[:24] }} {{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
 

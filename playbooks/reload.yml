@@ -82,3 +82,6 @@
     - name: Show the pending settings and the next command
       ansible.builtin.debug:
         msg: "{{ pgha_reloaded.waiting_lines }}"
+
+- name: Show the status
+  ansible.builtin.import_playbook: private/_status.yml

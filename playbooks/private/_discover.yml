@@ -20,3 +20,6 @@
         tasks_from: discover
       # An unreachable node reports nothing, which does not fail this run.
       when: ansible_facts['distribution'] is defined
+
+    - name: Remember the state
+      ansible.builtin.import_tasks: ../tasks/remember_state.yml

@@ -36,6 +36,9 @@
         tasks_from: discover
       when: inventory_hostname in groups['pgha_database']
 
+    - name: Remember the state
+      ansible.builtin.import_tasks: ../tasks/remember_state.yml
+
     - name: Check who could connect through the proxies
       ansible.builtin.include_tasks: ../tasks/check_access.yml
       when: pgha_config.proxies.hosts | length > 0

@@ -47,18 +47,21 @@
         name: pgha.cluster.common_node
       when: "'services' in __pgha_due"
 
-    - name: Install or remove the link to the other site
+    - name: Install the link to the other site
       ansible.builtin.include_role:
         name: pgha.cluster.common_site
-        tasks_from: "{{ 'main' if pgha_config.peer else 'disable' }}"
-      when:
-        - "'services' in __pgha_due"
-        - pgha_config.peer | length > 0 or 'pgha-site.service' in host_running.split()
+      when: "'services' in __pgha_due and pgha_config.peer | length > 0"
+
+    - name: Remove the link to the other site
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_site
+        tasks_from: disable
+      when: "'services' in __pgha_due and not pgha_config.peer and 'pgha-site.service' in host_running.split()"
 
     - name: Install or disable pgBackRest
       ansible.builtin.include_tasks: ../tasks/pgbackrest.yml
       vars:
-        __pgha_entry: "{{ 'main' if pgha_config.backup else 'disable' }}"
+        __pgha_entry: main
       when:
         - "'backups' in __pgha_due"
         - pgha_config.backup | length > 0 or 'backup' in hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered']
@@ -113,19 +116,22 @@
         tasks_from: follow
       when: "'nodes' in __pgha_due and __pgha_follows and not ansible_check_mode"
 
-    - name: Install or remove the Prometheus exporters
+    - name: Install the Prometheus exporters
       ansible.builtin.include_role:
         name: pgha.cluster.monitoring
-        tasks_from: "{{ 'main' if pgha_config.monitoring else 'disable' }}"
       vars:
         monitoring_postgresql: "{{ not pgha_config.service }}"
         monitoring_postgresql_port: "{{ postgresql_port | default(5432) }}"
         monitoring_postgresql_user: "{{ postgresql_monitor_user | default('') }}"
         monitoring_postgresql_password: "{{ postgresql_monitor_password }}"
         monitoring_pacemaker: "{{ pgha_config.capabilities.manager == 'pacemaker' }}"
-      when:
-        - "'monitoring' in __pgha_due"
-        - pgha_config.monitoring or 'prometheus-node-exporter.service' in host_running.split()
+      when: "'monitoring' in __pgha_due and pgha_config.monitoring"
+
+    - name: Remove the Prometheus exporters
+      ansible.builtin.include_role:
+        name: pgha.cluster.monitoring
+        tasks_from: disable
+      when: "'monitoring' in __pgha_due and not pgha_config.monitoring and 'prometheus-node-exporter.service' in host_running.split()"
 
 # Only now, because the nodes have used it until they were reconfigured.
 - name: Remove an etcd member that is no longer needed

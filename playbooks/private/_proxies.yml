@@ -22,13 +22,21 @@
       ansible.builtin.meta: end_play
       when: not pgha_due.full
 
-    - name: Set up or remove the proxies' VIP
+    - name: Set up the proxies' VIP
       ansible.builtin.include_role:
         name: pgha.cluster.common_proxy
-        tasks_from: "{{ 'vip' if pgha_config.local_proxies and pgha_config.proxies.mover == 'keepalived' else 'no_vip' }}"
+        tasks_from: vip
       vars:
         common_proxy_layout: "{{ pgha_config.proxies }}"
-      when: inventory_hostname in pgha_topology.proxies or 'keepalived.service' in host_running.split()
+      when: pgha_config.local_proxies | length > 0 and pgha_config.proxies.mover == 'keepalived'
+
+    - name: Remove the proxies' VIP
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_proxy
+        tasks_from: no_vip
+      when:
+        - not pgha_config.local_proxies or pgha_config.proxies.mover != 'keepalived'
+        - "'keepalived.service' in host_running.split()"
 
     - name: Stop the proxies that are turned off
       ansible.builtin.include_role:

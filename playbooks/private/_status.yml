@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Collects and shows the status. Most operations end with it.
+# Collects and shows the status. Every operation that changes the cluster ends with it, and fails here if something that worked
+# when _discover.yml or _inspect.yml first ran no longer does.
 - name: Collect the status of the nodes
   hosts: "{{ __pgha_nodes }}"
   gather_facts: false
@@ -35,17 +36,7 @@
   vars_files: [../vars/cluster.yml]
   tasks:
     - name: Build the status report
-      pgha.cluster.cluster_status:
-        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, pgha_config.stack) }}"
-        expected: "{{ pgha_config.expected | combine(__pgha_expected_access) }}"
-        # Relative to the current directory: a module would resolve it from the playbook's directory.
-        path: "{{ pgha_config.status_file | expanduser | realpath if pgha_config.status_file else '' }}"
-        html: "{{ pgha_config.status_html | expanduser | realpath if pgha_config.status_html else '' }}"
-      register: pgha_status
-      vars:
-        __pgha_expected_access:
-          accept_hba_bypass: "{{ pgha_config.accept_hba_bypass }}"
-          hba_bypasses: "{{ hostvars | pgha.cluster.hba_bypasses(pgha_topology) }}"
+      ansible.builtin.import_tasks: ../tasks/build_status.yml
 
     # A list, because most callbacks print a string on one line.
     - name: Status
@@ -59,3 +50,36 @@
       when: pgha_config.status_query | length > 0
       # The callback pgha.cluster.summary prints only this task.
       tags: [pgha_query_result]
+
+- name: Check that the cluster is no worse than before
+  hosts: >-
+    {{ ['localhost'] + hostvars['localhost'].pgha_status.report.servers | map(attribute='name') | list
+    if hostvars['localhost'].pgha_status.harm | default([]) else ['!all'] }}
+  any_errors_fatal: true
+  gather_facts: false
+  ignore_unreachable: true
+  vars_files: [../vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars:
+    # Longer than the minute after which PostgreSQL retries its archive command.
+    __pgha_recovery_seconds: 90
+  tasks:
+    - name: Set the deadline
+      ansible.builtin.set_fact:
+        __pgha_deadline: "{{ now().timestamp() + __pgha_recovery_seconds | int }}"
+      run_once: true
+
+    - name: Wait for the new problems to end
+      ansible.builtin.include_tasks: ../tasks/await_recovery.yml
+
+    - name: Status
+      ansible.builtin.debug:
+        msg: "{{ pgha_status.lines }}"
+      when: inventory_hostname == 'localhost'
+
+    - name: Fail if they last
+      ansible.builtin.fail:
+        msg: "{{ (['The playbook leaves the cluster worse than it found it:'] + pgha_status.harm) | join(__pgha_newline) }}"
+      vars:
+        __pgha_newline: "\n"
+      when: inventory_hostname == 'localhost' and pgha_status.harm | length > 0

@@ -2,17 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs the entry point `__pgha_entry` of the role pgbackrest for each repository. Needs the discovered state of the nodes.
 - name: Run the role pgbackrest
-  ansible.builtin.include_role:
-    name: pgha.cluster.pgbackrest
-    tasks_from: "{{ __pgha_entry if __pgha_repository else 'disable' }}"
-  # The archive command comes with the first, and must find the second in place.
-  loop: ["{{ pgha_config.cluster_name }}_second", "{{ pgha_config.cluster_name }}"]
-  loop_control:
-    loop_var: pgbackrest_cluster
-  when: >-
-    (inventory_hostname in pgha_topology.database or __pgha_repository.repository == 'host') if __pgha_repository
-    else 'pgha-backup-' ~ pgbackrest_cluster ~ '-server.service' in (host_running | default('')).split()
-    or (__pgha_entry == 'disable' and pgbackrest_cluster == pgha_config.cluster_name)
   vars:
     __pgha_repository: "{{ pgha_config.repositories[pgbackrest_cluster] | default({}) }}"
     pgbackrest_layout: >-
@@ -35,3 +24,28 @@
       tablespaces: "{{ postgresql_tablespace_directories }}"
       archive_directory: "{{ postgresql_archive_directory }}"
       port: "{{ postgresql_port | int }}"
+  block:
+    - name: Disable the repositories that are turned off
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+        tasks_from: disable
+      # The archive command comes with the first, and must find the second in place.
+      loop: &stanzas ["{{ pgha_config.cluster_name }}_second", "{{ pgha_config.cluster_name }}"]
+      loop_control:
+        loop_var: pgbackrest_cluster
+      when:
+        - not __pgha_repository
+        - >-
+          'pgha-backup-' ~ pgbackrest_cluster ~ '-server.service' in (host_running | default('')).split()
+          or (inventory_hostname in pgha_topology.database and pgbackrest_cluster == pgha_config.cluster_name)
+
+    - name: Run the entry point for the others
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+        tasks_from: "{{ __pgha_entry }}"
+      loop: *stanzas
+      loop_control:
+        loop_var: pgbackrest_cluster
+      when:
+        - __pgha_repository | length > 0
+        - inventory_hostname in pgha_topology.database or __pgha_repository.repository == 'host'

@@ -42,6 +42,11 @@ options:
     type: str
     default: ""
     version_added: 0.2.0
+  before:
+    description: By node, the state that the stack's role discovered when the playbook began; empty if it has not.
+    type: dict
+    default: {}
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""
@@ -222,6 +227,12 @@ lines:
   returned: success
   type: list
   elements: str
+harm:
+  description: The problems by which the cluster is worse than in O(before), and what to do about them, as text.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.5.0
 """
 
 import json
@@ -230,7 +241,9 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
-from ..module_utils.stacks.registry import read_observed
+from ..module_utils.model.findings import actions, problems
+from ..module_utils.stacks.registry import read_observed, stack_named
+from ..module_utils.status.harm import harm
 from ..module_utils.status.html import as_html
 from ..module_utils.status.json_report import as_json
 from ..module_utils.status.report import assess
@@ -246,7 +259,12 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     if params.get("html"):
         page = as_html(status, time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()))
         Path(params["html"]).write_text(page, encoding="utf-8")
-    return {"changed": False, "report": report, "lines": lines(status)}
+    found = []
+    if any((before := params.get("before", {})).values()):
+        servers = stack_named(params["expected"]["stack"]).observed(before)
+        found = harm(assess(read_observed(servers, params["expected"])), status)
+    told = [*problems(found), *(f"Next: {action}" for action in actions(found))]
+    return {"changed": False, "report": report, "lines": lines(status), "harm": told}
 
 
 ARGUMENTS: dict[str, Any] = {
@@ -254,6 +272,7 @@ ARGUMENTS: dict[str, Any] = {
     "expected": {"type": "dict", "required": True},
     "path": {"type": "str", "default": ""},
     "html": {"type": "str", "default": ""},
+    "before": {"type": "dict", "default": {}},
 }
 
 

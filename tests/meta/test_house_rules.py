@@ -139,3 +139,25 @@ def test_primary_and_standby_are_the_only_terms_for_roles() -> None:
         if old.search(re.sub(r"https://\S+", "", path.read_text(encoding="utf-8")))
     ]
     assert not found
+
+
+def test_no_include_of_a_role_depends_on_the_host() -> None:
+    """Ansible runs the first host's ``tasks_from`` on all hosts. Choose with ``when`` between two includes."""
+    tasks = [(path, task) for path in YAML for task in house.mappings(house.load(path))]
+    computed = {name for _path, task in tasks for name, value in task.items() if "{{" in str(value)}
+    literal = {name for _path, task in tasks for name in task.get("vars") or () if name.startswith("__")} - computed
+
+    def is_the_same_everywhere(target: str, task: dict[str, Any]) -> bool:
+        # Ansible does tell the items of a loop apart.
+        same = {"pgha_config.stack", task.get("loop_control", {}).get("loop_var"), *literal}
+        return set(re.findall(r"{[{%] *(.*?)(?: \| default\('\w+'\))? *[%}]}", target, re.DOTALL)) <= same
+
+    found = [
+        f"{house.name_of(path)}: {task.get('name')}"
+        for path, task in tasks
+        for action, arguments in task.items()
+        if re.search(r"(include|import)_role$", str(action))
+        for key, target in arguments.items()
+        if key != "apply" and not is_the_same_everywhere(str(target), task)
+    ]
+    assert not found

@@ -14,7 +14,9 @@
     - playbooks/refuse.yml
     - playbooks/validate.yml
     - playbooks/*status.yml
+    - playbooks/tasks/await_recovery.yml
     - playbooks/tasks/reach.yml
+    - playbooks/tasks/remember_state.yml
     - playbooks/tasks/require_python.yml
     - "*/_resolve.*"
     - playbooks/tasks/find_primary.yml

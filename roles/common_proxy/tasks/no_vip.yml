@@ -7,11 +7,10 @@
     patterns: keepalived.conf
     contains: ".*/usr/local/sbin/pgha-proxies-listen"
   register: __common_proxy_instance
-  when: "'keepalived.service' in host_running.split()"
 
 - name: Stop and disable keepalived
   ansible.builtin.systemd_service:
     name: keepalived.service
     state: stopped
     enabled: false
-  when: __common_proxy_instance.matched | default(0) > 0
+  when: __common_proxy_instance.matched > 0

@@ -19,6 +19,13 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")
 INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
+COMPARE_NOTHING = (
+    # They leave the cluster as it is.
+    *("backup", "discover", "drbd_verify", "find_transactions", "monitoring_config", "preflight", "recover_data"),
+    *("recover_secrets", "status", "support_bundle", "verify_backup", "verify_data"),
+    # The operator asks for the harm, or it is already there.
+    *("drbd_resolve_split_brain", "drill", "fence_check", "maintenance", "remove_cluster"),
+)
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 
@@ -63,6 +70,13 @@ def test_the_secrets_are_compared_with_the_hosts_as_soon_as_they_are_read(verb: 
     texts = map(repr, plays(f"{verb}.yml"))
     reading = [text for text in texts if "pgha.cluster.secrets" in text or "check_identity.yml" in text]
     assert not reading or "check_identity.yml" in reading[0]
+
+
+@pytest.mark.parametrize("verb", sorted(set(VERBS) - set(COMPARE_NOTHING)))
+def test_a_playbook_that_changes_the_cluster_compares_it_with_what_it_found(verb: str) -> None:
+    texts = [repr(play) for play in plays(f"{verb}.yml")]
+    remembers, compares = ([at for at, text in enumerate(texts) if name in text] for name in ("remember_", "await_"))
+    assert remembers and compares and remembers[0] < compares[-1]
 
 
 def test_private_playbooks_are_in_their_folder_and_every_file_that_a_playbook_names_exists() -> None:

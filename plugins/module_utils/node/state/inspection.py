@@ -27,6 +27,8 @@ from ..config import NodeConfig
 from ..rehearsal.run import Rehearsal
 from . import snapshot, vitals
 
+BRIEF_SECONDS = 1.0
+
 
 def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
     if running:
@@ -83,7 +85,9 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
         with contextlib.closing(Rehearsal(config)) as rehearsal:
             found = replace(found, obstacles=rehearsal.run(), logged=_logged(config))
     if not thorough:
-        return found
+        # What an operation must not break. A slow proxy is left out, so that it delays nothing and is no finding.
+        answers = vitals.greet_proxies(config, BRIEF_SECONDS) if role == snapshot.PRIMARY else {}
+        return replace(found, proxies={name: True for name, pem in answers.items() if pem is not None})
     files = file_access.inaccessible(Path(config.data_directory), SUPERUSER) if config.data_directory else []
     # The data directory of a passive node with a disk that moves is not mounted.
     version = Path(config.config_directory).parent.name

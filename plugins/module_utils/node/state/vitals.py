@@ -63,12 +63,12 @@ def expiry(pem: str) -> float:
     return min((ssl.cert_time_to_seconds(end.strip().partition("=")[2]) for end in ends), default=float(2**40))
 
 
-def greet(host: str, port: int, *, pooler: bool) -> str | None:
+def greet(host: str, port: int, *, pooler: bool, seconds: float = ANSWER_SECONDS) -> str | None:
     """Return the certificate that a port presents; None without an answer. HAProxy answers only through a node."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     # No login follows, and a certificate that is no longer valid is what this looks for.
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    with contextlib.suppress(OSError), socket.create_connection((host, port), ANSWER_SECONDS) as plain:
+    with contextlib.suppress(OSError), socket.create_connection((host, port), seconds) as plain:
         plain.sendall(SSL_REQUEST)
         if (answer := plain.recv(1)) != b"S":
             return "" if answer else None
@@ -83,6 +83,16 @@ def greet(host: str, port: int, *, pooler: bool) -> str | None:
                     secured.unwrap().close()
             return found
     return None
+
+
+def greet_proxies(config: NodeConfig, seconds: float = ANSWER_SECONDS) -> dict[str, str | None]:
+    """Return the result of :func:`greet` for each port of the proxies, by its name."""
+    with ThreadPoolExecutor(16) as pool:
+        answers = {
+            proxy["name"]: pool.submit(greet, proxy["host"], proxy["port"], pooler=proxy["tls"], seconds=seconds)
+            for proxy in config.proxies
+        }
+    return {name: answer.result() for name, answer in answers.items()}
 
 
 def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
@@ -131,10 +141,8 @@ def of_move(config: NodeConfig, server: Vitals) -> dict[str, Any]:
 
 def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
     """Return the fields that take files and the network, and so may take long."""
-    proxies = config.proxies if primary else []
-    with ThreadPoolExecutor(16) as pool:
-        answers = list(pool.map(lambda proxy: greet(proxy["host"], proxy["port"], pooler=proxy["tls"]), proxies))
-    presented = [(proxy["name"], pem) for proxy, pem in zip(proxies, answers, strict=True) if proxy["tls"] and pem]
+    answers = greet_proxies(config) if primary else {}
+    presented = [(one["name"], pem) for one in config.proxies if one["tls"] and (pem := answers.get(one["name"]))]
     seconds = {}
     for name, pem in (*_certificates(config), *presented):
         with contextlib.suppress(PghaError):
@@ -148,7 +156,7 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
             _space({str(mount): path for mount, path in mounts.items() if path not in places.values()})
         ),
         "certificates": seconds,
-        "proxies": {proxy["name"]: pem is not None for proxy, pem in zip(proxies, answers, strict=True)},
+        "proxies": {name: pem is not None for name, pem in answers.items()},
         "space": dict(_space(places)),
     }
 
