@@ -6,6 +6,18 @@ GRANT CONNECT ON DATABASE pgha TO pgha_agent, pg_monitor;
 CREATE SCHEMA IF NOT EXISTS pgha;
 REVOKE ALL ON SCHEMA pgha FROM PUBLIC;
 
+-- The tables that exist get the options of pgha.beat(). This comes first, because a running probe locks them before pgha.heartbeat.
+DO $$
+DECLARE
+    place regclass;
+BEGIN
+    FOR place IN SELECT to_regclass(format('pgha.alive_%s', oid)) FROM pg_tablespace ORDER BY oid LOOP
+        CONTINUE WHEN place IS NULL;
+        EXECUTE format('ALTER TABLE %s SET (fillfactor = 10, vacuum_truncate = on, autovacuum_vacuum_threshold = 50)', place);
+    END LOOP;
+END
+$$;
+
 -- Always exactly one row: the time of the last write probe, and the node that ran it.
 CREATE TABLE IF NOT EXISTS pgha.heartbeat (
     one boolean PRIMARY KEY DEFAULT true CHECK (one),
@@ -25,30 +37,39 @@ CREATE OR REPLACE TRIGGER keep BEFORE DELETE OR TRUNCATE ON pgha.heartbeat EXECU
 CREATE TABLE IF NOT EXISTS pgha.spared (tablespace name PRIMARY KEY);
 
 -- The write probe: writes to every tablespace and returns one row per error. An UPDATE would only change shared buffers,
--- and a dead disk would go unnoticed until the next checkpoint. So each table gets a new file (TRUNCATE) and one page. The
--- tables are unlogged, because a standby does not need their content.
--- Each new file leaves a dead row in pg_class. If a forgotten replication slot retains those, they would slow the probe down
--- until it looks like a dead disk, so after about a day of that the tables are only appended to.
+-- and a dead disk would go unnoticed until the next checkpoint. So rows are inserted until each table's file has grown, and
+-- rolled back, so that autovacuum empties the file whatever snapshots are held. Without autovacuum, a table of 64 MB gets only
+-- one row each time. The tables are unlogged, because a standby does not need their content.
+-- It runs no DDL, except once for a tablespace that has no table yet, and it stays out of pgaudit's log.
 -- SECURITY DEFINER, because only the owner may create tables in every tablespace.
 CREATE OR REPLACE FUNCTION pgha.beat(server text)
 RETURNS TABLE (tablespace name, code text, said text)
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET pgaudit.log = none AS $$
 DECLARE
     space record;
+    bytes bigint;
 BEGIN
     FOR space IN
-        SELECT oid, spcname, format('alive_%s', oid) AS place FROM pg_tablespace
+        SELECT spcname, format('pgha.alive_%s', oid) AS place FROM pg_tablespace
         WHERE spcname <> 'pg_global' AND spcname NOT IN (SELECT spared.tablespace FROM pgha.spared)
         ORDER BY oid
     LOOP
         BEGIN
-            IF to_regclass(format('pgha.%I', space.place)) IS NULL THEN
-                EXECUTE format('CREATE UNLOGGED TABLE pgha.%I (at timestamptz) TABLESPACE %I', space.place, space.spcname);
+            IF to_regclass(space.place) IS NULL THEN
+                EXECUTE format('CREATE UNLOGGED TABLE %s (at timestamptz) WITH (fillfactor = 10, vacuum_truncate = on, '
+                               'autovacuum_vacuum_threshold = 50) TABLESPACE %I', space.place, space.spcname);
             END IF;
-            IF pg_stat_get_dead_tuples('pg_class'::regclass) < 100000 THEN
-                EXECUTE format('TRUNCATE pgha.%I', space.place);
-            END IF;
-            EXECUTE format('INSERT INTO pgha.%I VALUES (clock_timestamp())', space.place);
+            BEGIN
+                EXECUTE format('INSERT INTO %s VALUES (clock_timestamp())', space.place);
+                bytes := pg_relation_size(space.place::regclass);
+                -- 25 rows are more than a page takes.
+                FOR page IN 0 .. CASE WHEN bytes < 64 * 2 ^ 20 THEN bytes / 8192 ELSE -1 END LOOP
+                    EXECUTE format('INSERT INTO %s SELECT now() FROM generate_series(1, 25)', space.place);
+                    EXIT WHEN pg_relation_size(space.place::regclass) > bytes;
+                END LOOP;
+                RAISE SQLSTATE 'PGHA0';
+            EXCEPTION WHEN SQLSTATE 'PGHA0' THEN
+            END;
         EXCEPTION WHEN OTHERS THEN
             tablespace := space.spcname;
             code := SQLSTATE;

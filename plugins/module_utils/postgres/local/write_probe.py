@@ -21,7 +21,7 @@ from ...runtime.loop import Worker
 from .link import QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout
 
 PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
-"""Writes a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
+"""Extends a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
 PLAIN_QUERY = "SELECT '', '', '' WHERE lo_unlink(lo_create(0)) IS NULL"
 """Needs no table, fires no event trigger, and shows no change to logical replication."""
 INTERVAL_SECONDS = 1.0
