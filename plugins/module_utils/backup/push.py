@@ -19,6 +19,8 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from .own_options import only_own_options
+
 TIMEOUT_SECONDS, GRACE_SECONDS, SLOW_SECONDS, SKIP_SECONDS = 150.0, 10.0, 2.0, 60.0
 """After one repository has the file, the other gets a grace time. If it fails slowly, it is skipped for a while."""
 POLL_SECONDS, QUEUE_SHARE = 0.2, 0.25
@@ -40,6 +42,7 @@ def _is_crowded(file: Path, limit: int) -> bool:
 
 def _start(state: Path, file: Path) -> subprocess.Popen[bytes]:
     words = [f"--stanza={state.name}", "--archive-async", f"--spool-path={state}/spool", "archive-push", str(file)]
+    words += only_own_options(state.name)
     return subprocess.Popen(["flock", "--close", str(state / TURN), "pgbackrest", *words], stdin=subprocess.DEVNULL)
 
 

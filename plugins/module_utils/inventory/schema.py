@@ -549,7 +549,8 @@ _BACKUP_KEYS = (
     ("repository", "str", "`host` for the host of the group `pgha_backup`, `directory` for a shared mount, or `s3`."),
     ("path", "path", "Required for `directory`. By default `/var/lib/pgbackrest` on a host, and `/` in a bucket."),
     ("encrypt", "bool", "Encrypt the repository with a key from the secrets file. It cannot be changed later."),
-    ("retention_full", "int", "The number of full backups to keep, with their incremental backups and WAL."),
+    ("retention_days", "int", "Backups and WAL are kept to restore to any moment of this many days."),
+    ("retention_full", "int", "Instead, the number of full backups to keep, with their incremental backups and WAL."),
     ("full", "str", "When to take a full backup: a systemd calendar event, or `never`."),
     ("incremental", "str", "When to take an incremental backup."),
     ("verify", "str", "When to restore and check the latest backup."),
@@ -808,6 +809,13 @@ _RUN = {
     ),
     "search_to": Variable(
         "str", "Its end; by default now.", spellings.text, default="", playbooks=("find_transactions",)
+    ),
+    "search_limit": Variable(
+        "int",
+        "The most lines of each list; 0 for all.",
+        spellings.integer,
+        default=100,
+        playbooks=("find_transactions",),
     ),
     "restart": Variable(
         "str",

@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...backup.config import CONFIG_DIRECTORY, STATE_DIRECTORY
+from ...backup.own_options import options_file
 from ...common.text.sizes import size_in_bytes
 from ...model.backups import SECOND
 from .readers import NEVER, repositories
@@ -36,12 +37,13 @@ def _reached_at(host: Mapping[str, str]) -> str:
 def _remote(prefix: str, host: Mapping[str, str], port: int, cluster: str) -> dict[str, Any]:
     tls = CONFIG_DIRECTORY / cluster
     files = {"ca-file": f"{tls}-ca.crt", "cert-file": f"{tls}.crt", "key-file": f"{tls}.key"}
-    options = {"type": "tls", "port": port, **files}
+    options = {"type": "tls", "port": port, "config": str(options_file(cluster)), **files}
     return {f"{prefix}-host": _reached_at(host), **{f"{prefix}-host-{key}": value for key, value in options.items()}}
 
 
 def _repository(backup: Mapping[str, Any]) -> dict[str, Any]:
-    options = {"repo1-path": backup["path"], "repo1-retention-full": backup["retention_full"]}
+    unit, key = ("count", "retention_full") if "retention_full" in backup else ("time", "retention_days")
+    options = {"repo1-path": backup["path"], "repo1-retention-full": backup[key], "repo1-retention-full-type": unit}
     if backup["repository"] == "s3":
         names = {"s3_secret": "s3-key-secret", "s3_ca_file": "storage-ca-file"}
         given = {names.get(key, key.replace("_", "-")): one for key, one in backup.items() if key.startswith("s3_")}

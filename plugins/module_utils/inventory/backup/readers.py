@@ -19,7 +19,7 @@ from . import calendar_events
 DEFAULTS: Mapping[str, Any] = {
     "port": 8432,
     "encrypt": False,
-    "retention_full": 2,
+    "retention_days": 7,
     "full": "Sun 01:00",
     "incremental": "Mon..Sat 01:00",
     "verify": "Sun 05:00",
@@ -55,7 +55,7 @@ def _bucket(value: Any) -> Any:
 def _repository(value: Any, defaults: Mapping[str, Any]) -> Any:
     if isinstance(switched := spellings.boolean(value), bool):
         value = {"repository": "host"} if switched else {}
-    numbers = ("port", "retention_full", "processes", "max_age_hours", "max_verified_days")
+    numbers = ("port", "retention_days", "retention_full", "processes", "max_age_hours", "max_verified_days")
     found = readers.fields(
         value,
         **dict.fromkeys(("repository", "s3_uri_style", "s3_region"), spellings.keyword),
@@ -71,6 +71,8 @@ def _repository(value: Any, defaults: Mapping[str, Any]) -> Any:
     if not found or not isinstance(found, Mapping):
         return found
     path = PATHS.get(str(found.get("repository")))
+    if "retention_full" in found:
+        defaults = {key: one for key, one in defaults.items() if key != "retention_days"}
     return {**defaults, **({"path": path} if path else {}), **found}
 
 

@@ -24,6 +24,7 @@ OWNED_SETTINGS = ("archive_mode", "archive_command", "archive_library")
 REPOSITORIES = ("host", "directory", "s3")
 RANGES = {
     "port": PORTS,
+    "retention_days": range(1, 10000),
     "retention_full": range(1, 10000),
     "processes": range(1, 1000),
     "max_age_hours": range(1, 10000),
@@ -68,8 +69,10 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if backup["verify_directory"] and not _PATH.fullmatch(str(backup["verify_directory"])):
         yield "verify_directory", "must be an absolute path"
     for key, allowed in RANGES.items():
-        if not is_number_in(backup[key], allowed):
+        if key in backup and not is_number_in(backup[key], allowed):
             yield key, f"{backup[key]!r} is not a number from {allowed[0]} to {allowed[-1]}"
+    if "retention_full" in backup and "retention_days" in backup:
+        yield "retention_full", "and retention_days exclude each other; remove one"
     if not isinstance(backup["encrypt"], bool):
         yield "encrypt", "is neither true nor false"
     if backup["archive_queue_max"] != AUTO and (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:

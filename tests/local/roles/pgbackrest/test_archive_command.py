@@ -16,8 +16,9 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 def test_a_queue_is_archived_in_one_run_and_dropped_only_beyond_its_limit(tmp_path):
     with busy.small_segments() as primary:
         place, config = primary.directory, busy.archive_to_repository(primary)
-        text = render(tmp_path, "pgbackrest", "pgha-pgbackrest-archive.j2", f"__pgbackrest_state: {place}\n")
-        (place / "archive").write_text(text.replace("--archive-async", f"--config={config} --archive-async"))
+        given = f"__pgbackrest_state: {place}\n__pgbackrest_config: {config}\n"
+        text = render(tmp_path, "pgbackrest", "pgha-pgbackrest-archive.j2", given)
+        (place / "archive").write_text(text)
         primary.sql("ALTER SYSTEM SET archive_command = ''", "SELECT pg_reload_conf()")
         wait_until(lambda: not primary.sql("SHOW archive_command"), 30, "PostgreSQL leaves the queue alone")
         busy.advance(primary, 6, checkpoint=False)

@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory impor
 
 S3 = {"repository": "s3", "s3_bucket": "b", "s3_endpoint": "s3.example.org:9000", "s3_region": "r"}
 DIRECTORY = {"repository": "directory", "path": "/mnt/backup"}
+OWN_OPTIONS = "/etc/pgbackrest/conf.d/pgha-main.conf"
 MOMENT = datetime.datetime(2026, 1, 31, 12, 59, tzinfo=datetime.UTC)
 
 
@@ -59,6 +60,8 @@ def test_spellings_give_the_same_settings(written, clean):
         ({**DIRECTORY, "path": "/x\nrepo1-type=s3"}, "path: must be an absolute"),
         ({**DIRECTORY, "retention": 3}, "did you mean retention_full"),
         ({**DIRECTORY, "retention_full": 0}, "from 1 to"),
+        ({**DIRECTORY, "retention_days": "week"}, "from 1 to"),
+        ({**DIRECTORY, "retention_days": 7, "retention_full": 2}, "exclude each other"),
         ({"repository": "s3", "s3_key": "k", "s3_secret": 342391}, "s3_secret: is not a string"),
         ({**DIRECTORY, "archive_queue_max": 4}, "64MB or more"),
         ({**DIRECTORY, "port": 8008}, "used by another service"),
@@ -158,6 +161,7 @@ def test_a_repository_host_takes_the_backups_and_only_it_reaches_the_nodes():
     assert (node["options"]["repo1-host"], node["options"]["pg1-path"]) == ("10.0.0.3", "/data/n2")
     assert "pg2-path" not in node["options"]
     assert keeper["options"]["pg2-host"] == "10.0.0.2"
+    assert keeper["options"]["pg2-host-config"] == node["options"]["repo1-host-config"] == OWN_OPTIONS
 
 
 def test_without_one_each_node_is_pg1_and_reaches_the_others():

@@ -14,7 +14,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring impor
 def test_it_inherits_the_encryption_but_neither_the_port_nor_the_retention():
     written = {"repository": "host", "encrypt": "yes", "retention_full": 5, "second": {"Repository": "S3"}}
     second = by_stanza(readers.backup(written), "shop")["shop_second"]
-    assert [second[key] for key in ("repository", "encrypt", "port", "retention_full")] == ["s3", True, 8433, 2]
+    assert [second[key] for key in ("repository", "encrypt", "port", "retention_days")] == ["s3", True, 8433, 7]
+    assert "retention_full" not in second
     assert readers.backup({**written, "second": False}) == readers.backup({**written, "second": None})
 
 
