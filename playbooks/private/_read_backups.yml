@@ -27,7 +27,8 @@
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: __pgha_reading
       vars:
-        __pgha_options: [restore_before, recover_database, recover_tables, recover_schemas, recover_into, recover_dump, search_from, search_to]
+        __pgha_options:
+          [restore_before, recover_database, recover_tables, recover_schemas, recover_into, recover_dump, search_from, search_to, search_limit]
 
 - name: Read the backups
   hosts: pgha_database

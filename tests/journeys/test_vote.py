@@ -78,13 +78,17 @@ def test_verify_backup(application):
 
 def test_restore_to_the_time_before_a_mistake(cluster, application):
     application.ask("CREATE TABLE precious AS SELECT generate_series(1, 1000) AS n")
+    application.ask("CREATE DATABASE doomed")
     with cluster.traffic("restore") as traffic:
         application.wait_busy()
         before = time.monotonic()
         target = application.ask("SELECT now()")
         after = time.monotonic()
+        application.ask("DROP DATABASE doomed")
         application.ask("DROP TABLE precious")
         traffic.wait_writes(time.monotonic(), steps.OUTAGE_SECONDS, "clients commit after the mistake")
+        found = " ".join(cluster.playbooks.must("find_transactions", pgha_search_from=target).output.split())
+        assert "dropped public.precious" in found and " in pgha " not in found, found[-3000:]
         began = time.monotonic()
         cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, pgha_restore_to=target)
         ended = time.monotonic()
@@ -92,6 +96,7 @@ def test_restore_to_the_time_before_a_mistake(cluster, application):
         traffic.wait_writes(ended, steps.OUTAGE_SECONDS, "clients commit on the restored cluster")
 
     assert application.ask("SELECT count(*) FROM precious") == "1000"
+    assert cluster.must_sql(cluster.primary(), "SELECT 1", "doomed") == "1"
     rows = set(cluster.rows(traffic))
     commits = [attempt for attempt in traffic.ledger() if attempt.outcome is Outcome.ACKNOWLEDGED]
     assert not rows & {commit.number for commit in commits if after < commit.started < commit.ended < began}

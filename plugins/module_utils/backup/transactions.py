@@ -20,33 +20,68 @@ from ..common.errors import PghaError
 from ..postgres.model import Lsn
 from . import relation_names
 from .config import BackupConfig
+from .delivery import DRAFT
 from .pgbackrest import PgBackRest, Progress
-from .relation_names import Names
+from .relation_names import FIRST_OWN_OID, Named, Names
 from .scratch import workplace
 from .target import shown
-from .wal_reader import COMMIT, DATABASE, Record, WalReader
+from .wal_reader import COMMIT, DATABASE, SLACK_SECONDS, Record, WalReader
 
-MOST_REMOVALS, MOST_CHANGES, MOST_NAMES = 100, 20, 5
-SLACK_SECONDS = 5.0
-"""Commits reach the WAL only roughly in the order of their times."""
+LIMIT = 100
 RUNNING = "desc: RUNNING_XACTS"
-WANTED = f"^rmgr: Heap .*desc: (DELETE|(HOT_)?UPDATE)|^rmgr: Storage .*desc: CREATE|desc: ABORT|{COMMIT}|{DATABASE}"
+WANTED = (
+    "^rmgr: Heap .*desc: (DELETE|(HOT_)?UPDATE)|^rmgr: Storage .*desc: CREATE|desc: (ABORT|LOCK xid)"
+    f"|{COMMIT}|{DATABASE}"
+)
+PG_TYPE, PG_PARTITIONED_TABLE = 1247, 3350
+DROPPED, TRUNCATED, REWROTE = "dropped", "truncated", "rewrote"
+AGENT_DATABASE = "pgha"
+_OWN_DATABASE = re.compile(f"pgha_drill|pgha_move_.*|{DRAFT}")
+_OWN_TABLE = re.compile(r"pgha_(move|proxy|site_drill)\..*")
 _BLOCK = re.compile(r"blkref #0: rel \d+/(\d+/\d+)")
-_FILE = re.compile(r"/(\d+/\d+)(?= |$)")
+_FILE = re.compile(r"(\S+)/(\d+/\d+)(?:_[a-z]+)?(?= |$)")
+"""The directory and the file. Of an unlogged table, only the creation of the fork ``_init`` is in the WAL."""
+_LOCK = re.compile(r"db (\d+) rel (\d+)")
+_TRANSIENT = re.compile(r"(?:.*\.)?pg_temp_(\d+)")
 
 
 @dataclass
 class Transaction:
-    """What one has done. Files are written ``<database OID>/<filenode>``.
+    """What one has done. Files and relations are written ``<database OID>/<filenode or OID>``.
 
     :ivar rows: how many it has ``deleted`` or ``updated`` in each file.
+    :ivar created: for each file the position of that, its directory, and its row of pg_class if that is in the WAL.
+    :ivar removed: the directory of each file, in the order of their removal.
+    :ivar locked: the relations that it has locked exclusively.
+    :ivar replacing: the created files that an existing relation has got, in their order.
     :ivar database: the record with which it has dropped one.
     """
 
     rows: collections.Counter[tuple[str, str]] = field(default_factory=collections.Counter)
-    created: set[str] = field(default_factory=set)
-    removed: set[str] = field(default_factory=set)
+    created: dict[str, tuple[int, str, Named | None]] = field(default_factory=dict)
+    removed: dict[str, str] = field(default_factory=dict)
+    locked: set[str] = field(default_factory=set)
+    replacing: list[str] = field(default_factory=list)
     database: Record | None = None
+
+    @property
+    def rewritten(self) -> dict[str, str]:
+        """The table for each new file into which one was copied."""
+        rows = ((file, _TRANSIENT.fullmatch(row.name)) for file, (_lsn, _where, row) in self.created.items() if row)
+        return {file: _beside(file, found[1]) for file, found in rows if found}
+
+    @property
+    def only_replaces(self) -> bool:
+        """Whether each removed file has a successor, as after TRUNCATE."""
+        return len(self.replacing) == len(self.removed)
+
+
+def _beside(file: str, number: int | str) -> str:
+    return f"{file.partition('/')[0]}/{number}"
+
+
+def _number(file: str) -> int:
+    return int(file.rpartition("/")[2])
 
 
 def _listed(record: Record, name: str) -> str:
@@ -55,7 +90,7 @@ def _listed(record: Record, name: str) -> str:
 
 
 def committed(
-    records: Iterable[Record], on_create: Callable[[Record, str], None]
+    records: Iterable[Record], row_of: Callable[[Record, str], Named | None]
 ) -> Iterator[tuple[Record, Transaction]]:
     """Yield each commit, with the work of its transaction and of the subtransactions that were not rolled back."""
     running: dict[int, Transaction] = collections.defaultdict(Transaction)
@@ -63,8 +98,9 @@ def committed(
         if record.manager == "Heap" and (block := _BLOCK.search(record.text)):
             running[record.xid].rows["deleted" if record.text.startswith("DELETE") else "updated", block[1]] += 1
         elif record.manager == "Storage" and (file := _FILE.search(record.text)):
-            running[record.xid].created.add(file[1])
-            on_create(record, file[1])
+            running[record.xid].created.setdefault(file[2], (record.lsn, file[1], row_of(record, file[2])))
+        elif record.manager == "Standby" and record.xid:
+            running[record.xid].locked |= {"/".join(lock) for lock in _LOCK.findall(record.text)}
         elif record.manager == "Database" and record.text.startswith("DROP"):
             running[record.xid].database = record
         elif record.manager == "Transaction":
@@ -72,37 +108,123 @@ def committed(
             for part in filter(None, (running.pop(int(xid), None) for xid in _listed(record, "subxacts").split())):
                 whole.rows.update(part.rows)
                 whole.created |= part.created
+                whole.locked |= part.locked
             if record.committed:
-                whole.removed = set(_FILE.findall(_listed(record, "rels"))) - whole.created
+                whole.removed = {file: where for where, file in reversed(_FILE.findall(_listed(record, "rels")))}
+                # The first file of a relation has the number of its OID, and the commit lists the changed relations.
+                changed = set(map(int, re.findall(r"relcache (\d+)", record.text)))
+                later = (file for file in whole.created if _number(file) not in changed)
+                whole.replacing = sorted(later, key=lambda file: whole.created[file][0])
                 yield record, whole
 
 
-def _table(file: str, names: Names) -> str:
-    """Return an empty string for an index, a catalog and the like."""
-    database, filenode = file.split("/")
-    name = names.get(file, "" if int(filenode) < 16384 else f"the unknown file {filenode}")
-    return name and f"{name} in {names.get(database, f'the database {database}')}"
+def _learn(transaction: Transaction, names: Names) -> None:
+    """Give the new files the names of their tables."""
+    for file, table in transaction.rewritten.items():
+        unknown = f"the unknown table {_number(table)}" if _number(table) >= FIRST_OWN_OID else ""
+        names.setdefault(file, names.get(table, Named(unknown, _number(table))))
+    for file, (_lsn, _where, row) in transaction.created.items():
+        if row:
+            names.setdefault(file, names.setdefault(_beside(file, row.oid), row))
+    for pair in zip(transaction.removed, transaction.replacing, strict=True) if transaction.only_replaces else ():
+        for file, other in (pair, pair[::-1]):
+            if other in names:
+                names.setdefault(file, names[other])
 
 
-def _some(texts: Iterable[str]) -> str:
-    listed = list(dict.fromkeys(filter(None, texts)))
-    return ", ".join(listed[:MOST_NAMES]) + f" and {len(listed) - MOST_NAMES} more" * (len(listed) > MOST_NAMES)
+def _table(file: str, names: Names, *, whole: bool = False) -> str:
+    """Return an empty string for an index, a catalog and the like, and for what pgha itself writes.
+
+    :param whole: name a partition by its table.
+    """
+    number = file.partition("/")[0]
+    database, named = names.get(number, Named(f"the database {number}")).name, names.get(file)
+    # The write probe of an earlier release made a new file every second.
+    if _OWN_DATABASE.fullmatch(database) or (database == AGENT_DATABASE and (not named or named.name[:5] == "pgha.")):
+        return ""
+    if not named:
+        unknown = number != "0" and _number(file) >= FIRST_OWN_OID
+        return f"the unknown file {_number(file)} in {database}" if unknown else ""
+    if not named.name or _OWN_TABLE.fullmatch(named.name):
+        return ""
+    if root := names.get(_beside(file, named.root)) if named.root else None:
+        return f"{root.name if whole else f'{named.name} (a partition of {root.name})'} in {database}"
+    return f"{named.name} in {database}"
 
 
 def _rows(transaction: Transaction, names: Names) -> collections.Counter[tuple[str, str]]:
     rows = collections.Counter[tuple[str, str]]()
     for (verb, file), count in transaction.rows.items():
-        if table := _table(file, names):
+        if table := _table(file, names, whole=True):
             rows[verb, table] += count
     return rows
 
 
-def _removal(transaction: Transaction, names: Names) -> str:
-    if transaction.database:
-        oid = transaction.database.text.rpartition("/")[2].strip()
-        return f"dropped the database {names.get(oid, oid)}"
-    tables = _some(sorted(_table(file, names) for file in transaction.removed))
-    return tables and f"{'truncated or replaced' if transaction.created else 'dropped'} {tables}"
+class _Removal:
+    """Tells what a transaction has done to the tables whose files it has removed. The WAL has no statements."""
+
+    def __init__(self, transaction: Transaction, names: Names) -> None:
+        self._done, self._names = transaction, names
+        self._rewritten = set(transaction.rewritten.values())
+        self._kept = sum(map(self._is_live, transaction.removed))
+
+    def _relation(self, file: str) -> str:
+        return _beside(file, named.oid) if (named := self._names.get(file)) and named.oid else file
+
+    def _is_live(self, file: str) -> bool:
+        return self._names.get(self._relation(file), Named("")).live
+
+    def _deleted_from(self, catalog: int) -> int:
+        deleted = ((file, count) for (verb, file), count in self._done.rows.items() if verb == "deleted")
+        return sum(count for file, count in deleted if _number(self._relation(file)) == catalog)
+
+    def _verb(self, file: str) -> str:
+        done, directories = self._done, {where for _lsn, where, _row in self._done.created.values()}
+        if self._relation(file) in self._rewritten:
+            return REWROTE
+        if done.only_replaces:
+            return TRUNCATED if file not in done.removed or done.removed[file] in directories else REWROTE
+        # A compressed image of its page hides the row of a rewrite.
+        hidden = any(not row and new not in done.replacing for new, (_lsn, _where, row) in done.created.items())
+        if done.created and (self._is_live(file) or not self._deleted_from(PG_TYPE)):
+            return f"{TRUNCATED} or {REWROTE}" if hidden else TRUNCATED
+        if hidden:
+            return f"{DROPPED} or {REWROTE}"
+        return DROPPED if self._kept >= len(done.replacing) else f"{DROPPED} or {TRUNCATED}"
+
+    def _files(self) -> list[str]:
+        """Return the removed files. The locks tell whose an unknown one was, if they leave no doubt."""
+        done, names = self._done, self._names
+        files = [file for file in done.removed if file not in done.created]
+        known = [file for file in files if file in names]
+        if known == files or not done.locked or not all(one in names for one in done.locked):
+            return files
+        others = {self._relation(one) for one in done.locked - done.created.keys()} - set(map(self._relation, known))
+        tables = [one for one in others if names[one].name and not names[one].partitioned]
+        if not done.only_replaces:
+            dropped = [one for one in tables if one not in self._rewritten and not names[one].live]
+            tables = [one for one in tables if one in self._rewritten] + dropped * bool(self._deleted_from(PG_TYPE))
+            if len(dropped) > 1 or (done.replacing and not self._rewritten):
+                return files
+        return known + tables
+
+    def _partitioned(self) -> list[str]:
+        """Return those that were dropped, which have no file. The drop of a partition locks its table too."""
+        gone = [one for one in self._done.locked if (named := self._names.get(one)) and named.partitioned]
+        gone = [one for one in gone if not self._is_live(one)]
+        return gone if len(gone) <= self._deleted_from(PG_PARTITIONED_TABLE) else []
+
+    def __str__(self) -> str:
+        if self._done.database:
+            oid = self._done.database.text.rpartition("/")[2].strip()
+            name = self._names.get(oid, Named(oid)).name
+            return "" if _OWN_DATABASE.fullmatch(name) else f"dropped the database {name}"
+        tables, whole = collections.defaultdict[str, set[str]](set), self._partitioned()
+        for file, verb in [*((one, DROPPED) for one in whole), *((one, self._verb(one)) for one in self._files())]:
+            with_root = _beside(file, self._names.get(file, Named("")).root) in whole
+            if table := _table(file, self._names, whole=with_root):
+                tables[verb].add(table)
+        return "; ".join(f"{verb} {', '.join(sorted(tables[verb]))}" for verb in sorted(tables))
 
 
 def _line(commit: Record, transaction: Transaction, what: str) -> str:
@@ -112,26 +234,39 @@ def _line(commit: Record, transaction: Transaction, what: str) -> str:
     return f"{moment:%Y-%m-%d %H:%M:%S.%f} UTC  transaction {commit.xid}  {what}  (-e pgha_restore_to={before})"
 
 
-def report(commits: Iterable[tuple[Record, Transaction]], names: Names) -> list[str]:
-    """Return the removals in their order, and the largest changes."""
-    removals, total = collections.deque[str](maxlen=MOST_REMOVALS), 0
-    largest: list[tuple[int, int, str]] = []
+def _chosen(removals: list[tuple[str, str]], limit: int) -> list[str]:
+    """Return the last lines in their order. Those that repeat a later one, as a job's do, are left out first."""
+    seen, ranked = collections.Counter[str](), []
+    for age, (what, line) in enumerate(reversed(removals)):
+        ranked.append((seen[what], age, line))
+        seen[what] += 1
+    return [line for _repeats, _age, line in sorted(sorted(ranked)[: limit or None], key=lambda one: -one[1])]
+
+
+def _section(title: str, lines: list[str], total: int) -> list[str]:
+    cut = f" ({len(lines)} of {total}; for more, narrow the range or add -e pgha_search_limit={total})"
+    return [f"{title}{cut if total > len(lines) else ''}:", *(lines or ["none"])]
+
+
+def report(commits: Iterable[tuple[Record, Transaction]], names: Names, limit: int = LIMIT) -> list[str]:
+    """Return the removals in their order, and the largest changes.
+
+    :param limit: the most lines of each list; 0 for all.
+    """
+    removals, largest, changes = list[tuple[str, str]](), list[tuple[int, int, str]](), 0
     for commit, transaction in commits:
-        if what := _removal(transaction, names):
-            removals.append(_line(commit, transaction, what))
-            total += 1
-        rows = _rows(transaction, names)
-        if rows.total() > (largest[0][0] if len(largest) == MOST_CHANGES else 0):
-            what = _some(f"{verb} {count} rows of {table}" for (verb, table), count in rows.most_common())
-            keep = heapq.heappushpop if len(largest) == MOST_CHANGES else heapq.heappush
+        has_ddl = transaction.removed or transaction.locked or transaction.database
+        if has_ddl and (what := str(_Removal(transaction, names))):
+            removals.append((what, _line(commit, transaction, what)))
+        rows, full = _rows(transaction, names), 0 < limit == len(largest)
+        changes += bool(rows)
+        if rows.total() > (largest[0][0] if full else 0):
+            what = ", ".join(f"{verb} {count} rows of {table}" for (verb, table), count in rows.most_common())
+            keep = heapq.heappushpop if full else heapq.heappush
             keep(largest, (rows.total(), -commit.lsn, _line(commit, transaction, what)))
-    cut = f" (the last {len(removals)} of {total}; narrow the range)" * (total > len(removals))
-    changes = [line for *_order, line in sorted(largest, reverse=True)]
     return [
-        f"Dropped or truncated{cut}:",
-        *(removals or ["none"]),
-        "Most rows deleted or updated:",
-        *(changes or ["none"]),
+        *_section("Dropped or truncated", _chosen(removals, limit), len(removals)),
+        *_section("Most rows deleted or updated", [line for *_order, line in sorted(largest, reverse=True)], changes),
     ]
 
 
@@ -153,9 +288,11 @@ def _first_segment(reader: WalReader, since: float) -> int:
     return reader.last_start(lambda start: start <= early and (oldest - probe(start)[0]) % 2**32 < 2**31)
 
 
-def search(config: BackupConfig, tool: PgBackRest, since: float, until: float, progress: Progress) -> list[str]:
+def search(
+    config: BackupConfig, tool: PgBackRest, since: float, until: float, progress: Progress, *, limit: int = LIMIT
+) -> list[str]:
     """Return the lines for the operator. The option in each is the moment just before that transaction."""
-    names, seen = relation_names.known(config), list[float]()
+    names, layout, seen = relation_names.known(config), relation_names.offsets(config), list[float]()
     with workplace(config, progress) as place:
         reader = WalReader(config, tool, 0, place, progress)
         first = next(reader.records(COMMIT), None)
@@ -163,23 +300,28 @@ def search(config: BackupConfig, tool: PgBackRest, since: float, until: float, p
             begins = f"begins at {shown(first.committed)}" if first else "has no commit"
             raise PghaError(f"The archived WAL {begins}.", next_step="choose a later time range")
 
-        def note_name(record: Record, file: str) -> None:
-            if (
-                file not in names
-                and (name := relation_names.in_segment(reader.content(record.lsn), int(file.split("/")[1]))) is not None
-            ):
-                names[file] = name
+        def row_of(record: Record, file: str) -> Named | None:
+            return relation_names.relation_in(reader.around(record.lsn), file, layout, names)
+
+        def records(start: int) -> Iterator[Record]:
+            for record in reader.records(WANTED, start):
+                if record.manager == "Database" and record.text.startswith("CREATE"):
+                    oid = _number(record.text)
+                    if named := relation_names.database_in(reader.around(record.lsn), oid):
+                        names.setdefault(str(oid), named)
+                yield record
 
         def in_range(start: int) -> Iterator[tuple[Record, Transaction]]:
             reader.gaps.clear()
-            for commit, transaction in committed(reader.records(WANTED, start), note_name):
+            for commit, transaction in committed(records(start), row_of):
+                _learn(transaction, names)
                 seen[:] = [commit.committed]
                 if commit.committed > until + SLACK_SECONDS:
                     return
                 if since <= commit.committed <= until:
                     yield commit, transaction
 
-        lines = report(in_range(_first_segment(reader, since)), names)
+        lines = report(in_range(_first_segment(reader, since)), names, limit)
     last = min([until, *seen])
     if last < since:
         raise PghaError(f"The archived WAL ends at {shown(last)}.", next_step="check the time zone")

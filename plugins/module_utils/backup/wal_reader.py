@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import os
 import re
@@ -26,8 +27,9 @@ from ..postgres.wal.wal_files import segment_name, segment_on, start_of
 from .catalog import is_on
 from .config import BackupConfig
 from .pgbackrest import Archive, PgBackRest, Progress
+from .restore_points import HEADER_BYTES, LONG_HEADER_BYTES, PAGE_BYTES
 
-BATCH_BYTES = 256 * 2**20
+BATCH_BYTES, AROUND_BYTES = 256 * 2**20, 2**18
 SLACK_SECONDS = 5.0
 """Commits reach the WAL only roughly in the order of their times."""
 COMMIT, DATABASE = "desc: COMMIT", "^rmgr: Database "
@@ -102,9 +104,15 @@ class WalReader:
         if not file.exists() and not self._tool.fetch(name, file, *self._options):
             raise PghaError(f"The WAL file {name} has just expired.", next_step="run this again")
 
-    def content(self, lsn: int) -> bytes:
-        """Return the segment of the record that was yielded last."""
-        return self._file(lsn - lsn % self._size).read_bytes()
+    def around(self, lsn: int) -> bytes:
+        """Return the WAL around the record that was yielded last, without the headers of its pages."""
+        pages, middle = [], lsn - lsn % PAGE_BYTES
+        for page in range(max(middle - AROUND_BYTES, 0), middle + AROUND_BYTES, PAGE_BYTES):
+            offset = page % self._size
+            with contextlib.suppress(FileNotFoundError), self._file(page - offset).open("rb") as file:
+                file.seek(offset)
+                pages.append(file.read(PAGE_BYTES)[HEADER_BYTES if offset else LONG_HEADER_BYTES :])
+        return b"".join(pages)
 
     def _dump(self, run: Sequence[int], pattern: str) -> Iterator[Record]:
         argv = [str(self._config.binaries / "pg_waldump"), f"--path={self._place}"]

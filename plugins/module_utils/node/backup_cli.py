@@ -57,6 +57,7 @@ def parser() -> argparse.ArgumentParser:
     search = verbs.add_parser("search", help="list drops and large changes (used by find_transactions.yml)")
     for name in ("since", "until"):
         search.add_argument(f"--{name}", type=float, default=math.inf)
+    search.add_argument("--limit", type=int, default=transactions.LIMIT)
     for one in (extract, search):
         one.add_argument("--check", action="store_true", help="recover nothing")
     verbs.add_parser("archive", help="on the primary, archive the current WAL file")
@@ -103,7 +104,7 @@ def _run(
     if options.verb.startswith("recover"):
         return _recover(options, config, tool, progress)
     if options.verb == "search":
-        return transactions.search(config, tool, options.since, options.until, progress)
+        return transactions.search(config, tool, options.since, options.until, progress, limit=options.limit)
     others = (PgBackRest(stanza) for stanza in backup_config.stanzas_of(config.cluster) if stanza != config.stanza)
     archives = options.verb == "archive"
     return restore.archive_now(config, tool) if archives else health.check(config, tool, next(others, None))

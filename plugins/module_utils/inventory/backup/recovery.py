@@ -14,7 +14,9 @@ from typing import Any
 
 from ...backup.delivery import DRAFT
 from ...backup.target import Target
+from ...backup.transactions import LIMIT
 from ...common.errors import UNCHANGED, PghaError
+from ...model.inventory import is_number_in
 from .restore_target import MAX_NAME_BYTES
 from .times import moment
 
@@ -48,8 +50,12 @@ def search_arguments(options: Mapping[str, Any]) -> list[str]:
     if options["search_from"] == "":
         raise PghaError("The search needs a beginning.", next_step="add -e pgha_search_from=<time>")
     since = moment(options["search_from"], "pgha_search_from")
+    limit = options.get("search_limit", LIMIT)
+    if not is_number_in(limit, range(2**63)):
+        raise PghaError(f"pgha_search_limit is {limit!r}; it must be a number of lines, or 0 for all.")
+    arguments = ["search", f"--since={since.timestamp()}", *[f"--limit={limit}"] * (limit != LIMIT)]
     if str(options["search_to"]).lower() in ("", "now", "latest"):
-        return ["search", f"--since={since.timestamp()}"]
+        return arguments
     if (until := moment(options["search_to"], "pgha_search_to")) < since:
         raise PghaError("pgha_search_to is before pgha_search_from.")
-    return ["search", f"--since={since.timestamp()}", f"--until={until.timestamp()}"]
+    return [*arguments, f"--until={until.timestamp()}"]

@@ -103,7 +103,7 @@ def test_a_dropped_partitioned_table_is_found_across_a_failover_and_comes_back(s
     found = search(config, since)
     assert [line.split("  ")[2] for line in found if "dropped" in line] == [
         "dropped public.orders in shop",
-        "dropped later in postgres",
+        "dropped public.later in postgres",
     ]
     before, position = line_with("public.orders", found)
     said = as_owner(recover_data, config, Request(before, "Shop", ["ORDERS"]), "back")
@@ -199,7 +199,7 @@ def test_a_transaction_is_counted_whole_without_what_it_rolled_back(monkeypatch)
         primary.sql("DROP TABLE b")
         assert [line.split("  ")[-2:][0] for line in search(config, since, until)[1:]] == [
             "Dropped or truncated:",
-            "truncated or replaced public.c in postgres",
+            "truncated public.c in postgres",
             "Most rows deleted or updated:",
             "deleted 3000 rows of public.a in postgres, updated 7 rows of public.b in postgres",
         ]

@@ -90,9 +90,17 @@ def test_a_wrong_time_range_is_refused(since, until):
     assert "pgha_search_" in refused.value.as_result()["msg"]
 
 
+def test_the_limit_of_a_search_is_a_number():
+    options = {"search_from": "2026-01-31 11:00Z", "search_to": ""}
+    assert "--limit=0" in search_arguments({**options, "search_limit": 0})
+    with pytest.raises(PghaError, match="pgha_search_limit"):
+        search_arguments({**options, "search_limit": -1})
+
+
 def test_the_records_of_version_17():
     records = map(wal_reader.parse, VERSION_17.splitlines())
     names = {"5": "shop", "5/16388": "public.items", "5/16391": "public.orders"}
+    names = {key: relation_names.Named(name) for key, name in names.items()}
     lines = transactions.report(transactions.committed(records, print), names)
     assert lines[1] == (
         "2026-01-31 10:42:07.120345 UTC  transaction 741  dropped public.orders in shop, the unknown file 16394 in shop"
@@ -102,4 +110,6 @@ def test_the_records_of_version_17():
 
 
 def test_a_number_that_is_no_filenode_has_no_name():
-    assert relation_names.in_segment(b"x" * 200 + (16391).to_bytes(4, "little") + b"x" * 200, 16391) is None
+    layout = {"oid": 0, "relname": 4, "relnamespace": 68, "relfilenode": 88, "relpersistence": 114, "relkind": 115}
+    wal = b"x" * 200 + (16391).to_bytes(4, "little") + b"x" * 200
+    assert relation_names.relation_in(wal, "5/16391", layout, {}) is None
