@@ -145,7 +145,7 @@ WHERE id >= {FIRST_OID} AND coalesce(schema, '') !~ '^(pg_temp|pg_toast|informat
         OR deptype = 'i' AND aspect = 'definition'))
 UNION ALL SELECT 'extension ' || quote_ident(extname), extnamespace::regnamespace::text, extversion FROM pg_extension
 UNION ALL SELECT 'event trigger ' || quote_ident(evtname), row(evtevent, evtfoid::regprocedure, evtenabled)::text, ''
-FROM pg_event_trigger)
+FROM pg_event_trigger WHERE evtname !~ '^{ROLE}_')
 SELECT name, encode(sha256({_bytes("translate(common, chr(34) || chr(92), '')")}), 'hex') AS common,
     encode(sha256({_bytes("coalesce(own, '')")}), 'hex') AS own
 FROM found"""

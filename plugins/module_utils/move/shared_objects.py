@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from ..common.errors import PghaError
 from ..common.text.sql import QUOTE_ALL, plain, quoted
+from . import gate
 from .side import Side
 
 ROLES = "SELECT * FROM pg_authid WHERE rolname !~ '^(pg|pgha)_' AND rolname <> 'postgres'"
@@ -82,9 +83,10 @@ SELECT 7, format('the setting %%s of %%s', name, whom),
         ELSE 'ALTER %%1$s SET %%2$I TO %%3$L' END, whom, name, value),
     format('ALTER %%s RESET %%I', whom, name)
 FROM pg_db_role_setting LEFT JOIN role ON role.oid = setrole LEFT JOIN db ON db.oid = setdatabase,
-    pg_options_to_table(setconfig) AS setting (name, value),
+    LATERAL (SELECT name, {gate.OWN_VALUE} FROM pg_options_to_table(setconfig) AS stored (name, value))
+        AS setting (name, value),
     concat('ROLE ', coalesce(quote_ident(rolname), 'ALL'), ' IN DATABASE ' || quote_ident(datname)) AS whom
-WHERE (setrole = 0 OR role.oid IS NOT NULL) AND (setdatabase = 0 OR db.oid IS NOT NULL)
+WHERE value IS NOT NULL AND (setrole = 0 OR role.oid IS NOT NULL) AND (setdatabase = 0 OR db.oid IS NOT NULL)
     AND NOT (setrole = 0 AND setdatabase <> 0 AND name = 'default_transaction_read_only')"""
 NAMES = f"SELECT oid::text, rolname FROM ({ROLES}) AS role"
 TABLESPACES = "SELECT pg_tablespace_location(oid), spcname FROM pg_tablespace WHERE spcname !~ '^pg_'"
@@ -166,6 +168,7 @@ def carry_over(
         found = steps(source, copy, databases, own_roles, tablespaces=tablespaces)
         if not (todo := [step for step in found if drop_roles or not step[1].startswith("DROP ROLE")]):
             _pair_roles(source, copy)
+            gate.close_roles(copy)
             return number > 0
         for name, statement in todo if number < PASSES else ():
             try:

@@ -21,6 +21,7 @@ from ..common.wait import wait_until
 from ..model.move import ROLE
 from ..postgres.rebuild.clone import conninfo
 from ..postgres.session import COPY, SINCE_17
+from . import gate
 from .side import LONG_SECONDS, SECONDS, Side
 
 SLOT_PREFIX = "pghamove_"
@@ -126,7 +127,8 @@ def subscribe(source: Side, copy: Side, database: str, *, copy_data: bool) -> No
     chosen += ", run_as_owner = true" * (copy.version >= 16)
     chosen += ", failover = true" * (min(source.version, copy.version) >= 17)
     try:
-        create = f"CREATE SUBSCRIPTION {ROLE} CONNECTION %s PUBLICATION {ROLE} WITH (slot_name = %s, {chosen})"
+        publications = ", ".join(gate.publications(source, database))
+        create = f"CREATE SUBSCRIPTION {ROLE} CONNECTION %s PUBLICATION {publications} WITH (slot_name = %s, {chosen})"
         copy.ask(create, address_of(source, database), slot_name(database), database=database)
     except PghaError as failed:
         drop_slots(source, database, copy.identifier)

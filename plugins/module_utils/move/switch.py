@@ -12,23 +12,33 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..model.move import COPY_AGAIN, ROLE
-from . import contents, gate, obstacles, shared_objects, stream
+from . import contents, derived, gate, obstacles, settings, shared_objects, stream
 from .follow import Job, defects
 from .obstacles import Obstacle
-from .side import LONG_SECONDS, Side, publisher_first
+from .side import Side, publisher_first
 
 CAUGHT_UP_SECONDS, CATCH_UP_ROUNDS = 0.5, 60
 DRAIN_SECONDS = 10.0
-BATCH = 500
 AGAIN = f"copy again: deploy.yml -e pgha_accept={COPY_AGAIN}"
-OF_KIND = f"SELECT name FROM ({gate.RELATIONS}) AS r WHERE NOT added AND "
-GATES = f"SELECT sum(xmin::text::bigint) FROM pg_trigger WHERE tgname = '{ROLE}'"
+CATALOG = f"""
+SELECT sum(hashtextextended(version COLLATE "C", 0)) FROM (
+    SELECT concat_ws(' ', portable, attnum, a.xmin) FROM ({gate.RELATIONS}) AS r
+    JOIN pg_attribute AS a ON attrelid = r.oid WHERE {gate.REPLICATED} AND attnum > 0
+    UNION ALL SELECT xmin::text FROM pg_enum
+    UNION ALL SELECT xmin::text FROM pg_trigger WHERE tgname = '{ROLE}'
+    UNION ALL SELECT concat_ws(' ', p.xmin, r.xmin) FROM pg_publication AS p
+    LEFT JOIN pg_publication_rel AS r ON prpubid = p.oid WHERE pubname IN ('{ROLE}', '{gate.ROWS_ONLY}')
+) AS found (version)"""
+"""Changes with whatever lets rows change unseen by the stream, also if the schema is afterwards as it was."""
+SUBSCRIPTIONS = f"SELECT oid, xmin::text FROM pg_subscription WHERE subname = '{ROLE}' ORDER BY oid"
+LARGE_OBJECTS = "SELECT FROM pg_largeobject_metadata LIMIT 1"
 PREPARED = "SELECT gid FROM pg_prepared_xacts WHERE database = ANY (%s::text[])"
 UNCONFIRMED = """
 SELECT FROM pg_stat_replication AS r WHERE state = 'streaming' AND flush_lsn < %s::pg_lsn
@@ -51,6 +61,9 @@ def _changes(source: Side, copy: Side) -> Iterator[Obstacle]:
             yield Obstacle(f"the database {database} has not been copied: run deploy.yml")
         else:
             yield from (Obstacle(f"{text}; {AGAIN}") for text in defects(source, copy, database))
+            yield from map(Obstacle, settings.differences(source, copy, database))
+            if copy.ask(LARGE_OBJECTS, database=database):
+                yield Obstacle(f"{database} on {copy.name} has large objects of its own: unlink them")
     for gid in source.column(PREPARED, databases):
         yield Obstacle(f"the prepared transaction {gid} on {source.name} could commit after the promotion")
 
@@ -61,57 +74,72 @@ def check(job: Job, source: Side, copy: Side, further: Sequence[Obstacle]) -> No
     obstacles.refuse(found, job.accepted(source), f"{copy.name} is not promoted")
 
 
+def _token(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+
 def _circumstances(source: Side, copy: Side) -> str:
-    """Return what changes when a comparison ceases to hold: by a restart, a failover, a new copy or a lifted gate."""
-    found = [side.ask("SELECT pg_postmaster_start_time()") for side in (source, copy)]
-    for database in copy.record.copied:
-        found += [copy.ask(GATES, database=database), [(stream.subscription(copy, database) or [0])[0]]]
-    return str(found)
+    """Return what changes when a comparison ceases to hold: by a restart, a new copy, or a lifted gate or freeze."""
+    found = [copy.ask(SUBSCRIPTIONS)]
+    for side in (source, copy):
+        found.append(side.ask("SELECT pg_postmaster_start_time()"))
+        found += [side.ask(CATALOG, database=database) for database in copy.record.copied]
+    return _token(str(found))
 
 
-def _derive(job: Job, source: Side, copy: Side, database: str) -> None:
-    """Fill in what is not replicated. A view that reads another fails until that one is populated."""
-    for name in copy.column(f"{OF_KIND} relkind = 'r' AND relpersistence = 'u'", database=database):
-        copy.ask(f"DELETE FROM ONLY {name}", database=database, seconds=LONG_SECONDS)
-    populated = f"{OF_KIND} relkind = 'm' AND (SELECT relispopulated FROM pg_class WHERE oid = r.oid)"
-    left = source.column(populated, database=database)
-    for name in left:
-        copy.ask(f"REFRESH MATERIALIZED VIEW {name} WITH NO DATA", database=database, seconds=LONG_SECONDS)
-    while left:
-        failures = {}
-        for name in left:
-            job.say(f"{database}: refreshing {name}")
-            try:
-                copy.ask(f"REFRESH MATERIALIZED VIEW {name}", database=database, seconds=LONG_SECONDS)
-            except PghaError as failed:
-                failures[name] = failed
-        if len(failures) == len(left):
-            raise PghaError(f"The materialized view {left[0]} cannot be refreshed.", said=failures[left[0]].said)
-        left = list(failures)
+def _must_hold(source: Side, copy: Side, proven: Collection[str]) -> None:
+    if _circumstances(source, copy) not in proven:
+        raise PghaError("A server has restarted or was changed since the comparison.", next_step="run this again")
+
+
+def _outdated(versions: Mapping[str, str], proven: Collection[str]) -> list[str]:
+    return [name for name, version in versions.items() if _token(version) not in proven]
+
+
+def _refresh(job: Job, source: Side, copy: Side, proven: set[str], deadline: float = 0) -> None:
+    """Refresh the materialized views, except those that the source has not refreshed since the last time."""
+    for database in source.databases():
+        versions = derived.versions(source, database)
+        if names := _outdated(versions, proven):
+            if not deadline:
+                stream.catch_up(source, copy, database, job.say)
+            derived.refresh(source, copy, database, names, job.say, deadline=deadline)
+            proven.update(map(_token, versions.values()))
+
+
+def _refuse_different(copy: Side, different: Mapping[str, Sequence[str]]) -> None:
+    found = [Obstacle(f"{text}; {AGAIN}") for texts in different.values() for text in texts]
+    if found:
+        copy.note(different=sorted({*copy.record.different, *(name for name, texts in different.items() if texts)}))
+    obstacles.refuse(found, (), f"{copy.name} is not promoted")
 
 
 def compare(job: Job, source: Side, copy: Side) -> str:
-    """Compare the rows; return the circumstances under which they stay equal."""
-    before, found = _circumstances(source, copy), []
+    """Compare the rows; return the proof: a word for the circumstances, and one for each object that can drift."""
     for database in source.databases():
+        # An earlier release may have begun the move.
+        gate.freeze(source, database)
+        gate.set_closed(copy, database, closed=True)
+    proven, different = {_circumstances(source, copy)}, {}
+    for database in source.databases():
+        proven.update(map(_token, contents.versions(source, database).values()))
         stream.catch_up(source, copy, database, job.say)
-        if different := list(contents.differences(source, copy, database, job.say)):
-            copy.note(different=sorted({*copy.record.different, database}))
-            found += [Obstacle(f"{text}; {AGAIN}") for text in different]
-    obstacles.refuse(found, (), f"{copy.name} is not promoted")
+        different[database] = list(contents.differences(source, copy, database, job.say))
+    _refuse_different(copy, different)
     for database in source.databases():
-        _derive(job, source, copy, database)
-    return before
+        derived.empty_unlogged(copy, database)
+    _refresh(job, source, copy, proven)
+    return "-".join(["proof", *sorted(proven)])
 
 
-def _copy_sequences(source: Side, copy: Side, database: str) -> None:
-    """Exactly: a margin would overflow some, and break descending ones."""
-    names = source.column(f"{OF_KIND} relkind = 'S'", database=database)
-    for batch in (names[first : first + BATCH] for first in range(0, len(names), BATCH)):
-        reads = (f"SELECT {number}, last_value, is_called FROM {name}" for number, name in enumerate(batch))
-        _numbers, values, called = zip(*sorted(source.ask(" UNION ALL ".join(reads), database=database)), strict=True)
-        write = "SELECT setval(n::regclass, v, c) FROM unnest(%s::text[], %s::bigint[], %s::bool[]) AS one (n, v, c)"
-        copy.ask(write, batch, list(values), list(called), database=database)
+def _compare_again(job: Job, source: Side, copy: Side, proven: set[str]) -> None:
+    """With the writes stopped, go over what has changed in a way that the stream does not carry exactly."""
+    deadline, different = time.monotonic() + DRAIN_SECONDS, {}
+    for database in source.databases():
+        if names := _outdated(contents.versions(source, database), proven):
+            different[database] = contents.differences_at_rest(source, copy, database, names, deadline)
+    _refuse_different(copy, different)
+    _refresh(job, source, copy, proven, deadline)
 
 
 def _wait_for_standbys(side: Side) -> None:
@@ -121,7 +149,7 @@ def _wait_for_standbys(side: Side) -> None:
     wait_until(lambda: not side.ask(UNCONFIRMED, position), deadline, f"the standbys of {side.name} have caught up")
 
 
-def _hand_over(job: Job, source: Side, copy: Side) -> None:
+def _hand_over(job: Job, source: Side, copy: Side, proven: set[str]) -> None:
     """Stop the writes, prove that all have arrived, and point the stream backwards."""
     databases, token = source.moved(), stream.new_token()
     for database in databases:
@@ -135,6 +163,7 @@ def _hand_over(job: Job, source: Side, copy: Side) -> None:
         for name, _sql in shared_objects.steps(source, copy, databases, job.own_roles)
     ]
     obstacles.refuse(found, job.accepted(source), f"{copy.name} is not promoted")
+    _must_hold(source, copy, proven)
     for database in databases:
         stream.mark(source, database, token)
     wait_until(
@@ -142,9 +171,10 @@ def _hand_over(job: Job, source: Side, copy: Side) -> None:
         time.monotonic() + DRAIN_SECONDS,
         f"the last commits have arrived on {copy.name}",
     )
+    _compare_again(job, source, copy, proven)
     _wait_for_standbys(source)
     for database in databases:
-        _copy_sequences(source, copy, database)
+        derived.copy_sequences(source, copy, database)
         stream.disable(copy, database)
     # What was applied before this position is not sent back. Unlike that of a slot, an origin's position is in the WAL.
     [position] = copy.column("SELECT pg_current_wal_flush_lsn()")
@@ -189,7 +219,7 @@ def reopen(side: Side) -> None:
         gate.reopen(side, database)
 
 
-def _prepare(job: Job, source: Side, copy: Side) -> None:
+def _prepare(job: Job, source: Side, copy: Side, proven: set[str]) -> None:
     """Do beforehand what may take long, or fail."""
     databases = source.databases()
     for database in databases:
@@ -197,25 +227,26 @@ def _prepare(job: Job, source: Side, copy: Side) -> None:
         stream.subscribe(copy, source, database, copy_data=False)
     for _round in range(CATCH_UP_ROUNDS):
         shared_objects.carry_over(source, copy, databases, job.own_roles)
+        _refresh(job, source, copy, proven)
         lag = sum(stream.catch_up(source, copy, name, job.say) for name in databases)
         if lag < CAUGHT_UP_SECONDS * len(databases):
             return
     raise PghaError(f"{copy.name} stays {lag:.1f} s behind.", next_step="run this again when there are fewer writes")
 
 
-def switch(job: Job, source: Side, copy: Side, circumstances: str) -> float:
+def switch(job: Job, source: Side, copy: Side, proof: str) -> float:
     """Promote the copy; return for how long no side took writes."""
-    if circumstances != _circumstances(source, copy):
-        raise PghaError("A server has restarted or was changed since the comparison.", next_step="run this again")
+    proven = set(proof.split("-"))
+    _must_hold(source, copy, proven)
     check(job, source, copy, ())
     term, decided = source.record.term, False
     try:
         for side in (source, copy):
             side.note(switching=True)
-        _prepare(job, source, copy)
+        _prepare(job, source, copy, proven)
         job.say("stopping the writes")
         stopped = time.monotonic()
-        _hand_over(job, source, copy)
+        _hand_over(job, source, copy, proven)
         decided = True
         copy.note(term=term + 1, writable=True)
         _wait_for_standbys(copy)
