@@ -43,6 +43,23 @@
       ansible.builtin.include_tasks: ../tasks/check_access.yml
       when: pgha_config.proxies.hosts | length > 0
 
+    # Only for a deploy: other playbooks get here after they have changed something.
+    - name: Check that the pool mode was chosen
+      when:
+        - __pgha_is_deploy | default(false) and 'pgbouncer' in pgha_config.local_proxies
+        - "'pool_mode' not in pgha_config.proxies.pgbouncer.settings"
+      block:
+        - name: Read the pool mode of PgBouncer
+          pgha.cluster.proxy_info:
+          register: __pgha_pooler
+
+        - name: Refuse a pool mode that was only inherited
+          ansible.builtin.fail:
+            msg: "{{ __pgha_refusal }}"
+          vars:
+            __pgha_refusal: "{{ ([__pgha_pooler.proxies.pgbouncer] | pgha.cluster.pooling({})).refusal }}"
+          when: __pgha_refusal | length > 0
+
 - name: Check the identity of the hosts
   hosts: localhost
   become: false

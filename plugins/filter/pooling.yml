@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - A cluster keeps its mode. A new one gets transaction mode only if every PgBouncer tracks prepared statements.
+    - The default is session mode. A cluster in another mode keeps it until the settings choose one.
   positional: settings
   options:
     _input:
@@ -22,5 +22,5 @@ EXAMPLES: |
   result: "{{ installed | pgha.cluster.pooling({}) }}"
 RETURN:
   _value:
-    description: C(settings) for C(pgbouncer.ini), and a C(warning), which may be empty.
+    description: C(settings) for C(pgbouncer.ini), a C(warning), and the C(refusal) of a deploy. Both may be empty.
     type: dict

@@ -25,7 +25,7 @@ def test_deploy(cluster, application):
     for server in cluster.servers():
         server.must(OLD_PACKAGES, timeout=300)
     cluster.declare("version", {"postgresql_version": 15})
-    cluster.declare("pooler", {"pgha_pgbouncer": True})
+    cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
     must_deploy_and_start(application)
 
 

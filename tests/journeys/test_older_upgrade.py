@@ -33,6 +33,12 @@ def test_other_secrets_and_another_identity_are_refused(cluster, tmp_path):
     upgrades.must_refuse(cluster, "pgha_backup.encrypt is false", "deploy", pgha_backup={"repository": "host"})
 
 
+def test_an_inherited_transaction_mode_has_to_be_chosen(cluster, release):
+    if release == "0.2.0":
+        upgrades.must_refuse(cluster, "PgBouncer runs in transaction mode", "deploy")
+        cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
+
+
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
     upgrades.must_upgrade(application, example)
 

@@ -58,5 +58,5 @@ pgha_databases:
 pgha_haproxy: true
 # Transaction mode on every version, because only that is paused in a switchover.
 pgha_pgbouncer: {settings: {pool_mode: transaction}}
-pgha_pgpool: true
+pgha_pgpool: {settings: {database_redirect_preference_list: ".*:standby"}}
 pgha_proxy_vip: "{{ lab_prefix }}.0.102"

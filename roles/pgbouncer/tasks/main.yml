@@ -64,7 +64,12 @@
       pgha.cluster.place:
         services:
           - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_unit }}"], port: "{{ pgbouncer_port }}"}
-          - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_directory }}"], on_change: reloaded}
+          - name: "{{ __pgbouncer_unit | basename }}"
+            files: ["{{ __pgbouncer_directory }}"]
+            # After a reload, a client in session mode would get a server connection with what others have SET.
+            on_change: >-
+              {{ 'restarted' if __pgbouncer_pooling.settings.pool_mode == 'session'
+              and __pgbouncer_found.proxies.pgbouncer.pool_mode not in ['', 'session'] else 'reloaded' }}
       throttle: 1
 
     - name: Let every pause expire

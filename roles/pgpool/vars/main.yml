@@ -22,10 +22,16 @@ __pgpool_defaults:
   # A cached connection would keep its standby, or outlive its node's role.
   connection_cache: false
   load_balance_mode: true
+  # A standby may lack the session's last commit. So a session stays on the primary once it has written.
+  disable_load_balance_on_write: always
+  # Even then, a statement that was prepared on the standby still runs there. So only a session that asks for it reads from one.
+  app_name_redirect_preference_list: "standby-reads.*:standby"
   # A further client gets an error instead of waiting without limit.
   reserved_connections: 1
 # HAProxy follows the roles, so Pgpool-II has no node to detach, attach or promote (docs/adr/proxies.md).
 __pgpool_own:
+  # The first match counts, so the databases that the user has not listed are read from the primary.
+  database_redirect_preference_list: "{{ [pgpool_settings.database_redirect_preference_list | default(''), '.*:primary'] | select | join(',') }}"
   backend_clustering_mode: streaming_replication
   listen_addresses: "*"
   port: "{{ pgpool_port }}"

@@ -151,8 +151,11 @@ def _pool_warnings(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator
     """Warn about pools that PostgreSQL cannot fill. The surplus clients would fail, and so would a new monitor."""
     allowed = spellings.integer(mapping(inventory.values["postgresql_settings"]).get("max_connections", CONNECTIONS))
     for name, keys in POOL_SIZES.items():
+        settings = proxies.get(name, {}).get("settings", {})
+        if name == "pgbouncer" and name in proxies:
+            settings = pgbouncer.pooling([{"version": pgbouncer.TRACKS_SINCE}], settings).settings
         for key in keys:
-            size = spellings.integer(proxies.get(name, {}).get("settings", {}).get(key))
+            size = spellings.integer(settings.get(key))
             if isinstance(size, int) and isinstance(allowed, int) and size > allowed - RESERVED_CONNECTIONS:
                 yield (
                     f"pgha_{name}.settings.{key} is {size}, but max_connections is {allowed}, of which the cluster "
@@ -167,8 +170,6 @@ def proxy_warnings(inventory: Inventory) -> Iterator[str]:
         yield "The group pgha_proxy runs no proxy: set pgha_haproxy, pgha_pgbouncer or pgha_pgpool."
     if len(inventory.proxies) == 1 and proxies:
         yield "There is only one host in pgha_proxy: while it is down, its clients have no database."
-    if proxies.get("pgbouncer", {}).get("settings", {}).get("pool_mode") == "session":
-        yield "PgBouncer cannot be paused in session mode, so its clients are disconnected by a switchover."
     if "haproxy" in proxies and (lag := size_in_bytes(proxies["haproxy"]["max_lag"]) or 0) < SMALL_LAG_BYTES:
         yield f"pgha_haproxy.max_lag is {lag} bytes, so a standby gets no reads under load. Add a unit, such as 16MB."
     yield from _pool_warnings(inventory, proxies)

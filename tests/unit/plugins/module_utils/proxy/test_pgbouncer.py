@@ -14,14 +14,15 @@ OLD, NEW = [1, 18, 0], [1, 21, 0]
     ("hosts", "settings", "mode", "protection"),
     [
         ([(OLD, "")], {}, "session", ""),
-        ([(NEW, "")], {}, "transaction", "tracks"),
+        ([(NEW, "")], {}, "session", ""),
+        ([(NEW, "")], {"pool_mode": "transaction"}, "transaction", "tracks"),
         ([(NEW, ""), (OLD, "")], {}, "session", ""),
         ([(OLD, ""), (OLD, "transaction")], {}, "transaction", "forgets"),
         ([(NEW, "transaction")], {}, "transaction", "tracks"),
         ([(NEW, "session")], {}, "session", ""),
         ([(OLD, "transaction")], {"pool_mode": "session"}, "session", ""),
         ([(OLD, "")], {"pool_mode": "statement", "server_reset_query_always": 0}, "statement", "forgets"),
-        ([(NEW, "")], {"max_prepared_statements": 0}, "transaction", "forgets"),
+        ([(NEW, "")], {"pool_mode": "transaction", "max_prepared_statements": 0}, "transaction", "forgets"),
     ],
 )
 def test_clients_never_share_a_prepared_statement(hosts, settings, mode, protection):
@@ -29,6 +30,14 @@ def test_clients_never_share_a_prepared_statement(hosts, settings, mode, protect
     assert chosen.settings["pool_mode"] == mode
     assert bool(chosen.settings.get("max_prepared_statements")) == (protection == "tracks")
     assert bool(chosen.settings.get("server_reset_query_always")) == bool(chosen.warning) == (protection == "forgets")
+
+
+@pytest.mark.parametrize("version", [OLD, NEW])
+@pytest.mark.parametrize("running", ["", *pgbouncer.MODES])
+def test_a_deploy_is_refused_while_clients_share_sessions_and_the_inventory_does_not_ask_for_it(version, running):
+    hosts = [{"version": version, "pool_mode": running}]
+    assert (f"runs in {running} mode" in pgbouncer.pooling(hosts, {}).refusal) == (running not in ("", "session"))
+    assert not any(pgbouncer.pooling(hosts, {"pool_mode": mode}).refusal for mode in pgbouncer.MODES)
 
 
 @pytest.mark.parametrize(("own", "query"), [("DISCARD ALL", "DISCARD ALL"), ("RESET ALL", "DEALLOCATE ALL; RESET ALL")])

@@ -128,7 +128,7 @@ def test_without_a_vip_the_connection_string_names_every_node_and_the_owner():
     ("written", "warning"),
     [
         ({"haproxy": {"max_lag": 16}}, "max_lag is 16 bytes"),
-        ({"pgbouncer": {"settings": {"pool_mode": "Session"}}}, "cannot be paused in session mode"),
+        ({"pgbouncer": True, "postgresql_settings": {"max_connections": 100}}, "default_pool_size is 100"),
         ({"pgbouncer": {"settings": {"default_pool_size": "500"}}}, "max_connections is 200"),
         (
             {"pgpool": {"settings": {"num_init_children": 95}}, "postgresql_settings": {"max_connections": 100}},
