@@ -6,7 +6,7 @@ ports:
   - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, proxies, `pgha_client_networks`, the nodes of the other site"}
   - {port: TCP, variable: pgha_control_port, to: nodes, from: nodes}
   - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, proxies, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
-  - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: the same}
+  - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: "the cluster's hosts, `pgha_monitors`"}
   - {stacks: [pacemaker, drbd], port: UDP 5405-5412 (Corosync), to: nodes, from: nodes}
   - {stacks: [pacemaker, drbd], port: TCP 5403 (qnetd), to: witness, from: nodes}
   - {stacks: [drbd], port: TCP, role: drbd, variable: drbd_port, to: nodes, from: nodes}

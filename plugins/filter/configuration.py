@@ -183,10 +183,15 @@ class Resolver:
         """Return who may use the health endpoints."""
         return stacks.health_sources(self["topology"], self["client_networks"] + self["monitors"], self["poolers"])
 
+    def metrics_sources(self) -> list[str]:
+        """Return who may read the metrics and use the exporters."""
+        return stacks.health_sources(self["topology"], self["monitors"])
+
     def service_ports(self) -> list[dict[str, Any]]:
         """Return this host's firewall rules for monitoring, backups and the other site."""
         values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
-        rules = monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
+        allowed = self["health_sources"], self["metrics_sources"]
+        rules = monitoring_layout.firewall(self["topology"], self._host, values, *allowed)
         if self["control_port"] and self._host in self["topology"]["database"]:
             nodes = self["topology"]["database_addresses"]
             rules.append({"name": "control", "protocol": "tcp", "ports": [str(self["control_port"])], "sources": nodes})
@@ -237,7 +242,7 @@ DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
-    "copy_target", "move", "drbd_exposed_on",
+    "copy_target", "move", "metrics_sources", "drbd_exposed_on",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

@@ -42,7 +42,7 @@ def test_the_sites_are_30_ms_apart_and_the_stream_is_asynchronous_and_encrypted(
         "SELECT sync_state, ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE application_name ~ 'site'"
     )
     assert sites.primary.must_sql(source, senders).split() == ["async|t"] * 2
-    assert "pgha_source_lag_seconds " in health.request(sites.standby.servers()[0], "/metrics")[1]
+    assert "pgha_source_lag_seconds " in health.metrics(sites.standby.servers()[0])
 
 
 def test_a_second_deploy_changes_nothing(sites):

@@ -50,7 +50,7 @@ def test_a_backup_and_its_verification_spare_the_primary(clients: Cluster) -> No
     checker = clients.other(primary) if clients.stack.reads_on_standbys else primary
     assert list(clients.playbooks.must("verify_backup").changed) == [checker.name]
     assert clients.status()["backup"]["verified_age_seconds"] < 300
-    assert "pgha_backup_verified_age_seconds " in health.request(checker, "/metrics")[1]
+    assert "pgha_backup_verified_age_seconds " in health.metrics(checker)
     assert checker.ssh(f"test -e {data_directory(checker)}.pgha-verify").rc == 1
 
 
@@ -134,7 +134,7 @@ def test_a_lost_repository_raises_alerts_drops_wal_and_causes_no_failover(client
             )
             check(clients)
             assert {"archive_lagging", "repository_unavailable"} <= clients.finding_codes()
-            assert "pgha_archive_lagging 1" in health.request(primary, "/metrics")[1]
+            assert "pgha_archive_lagging 1" in health.metrics(primary)
             segments += [fill_segment(clients, primary) for _number in range(6)]
             ready = f"ls {data_directory(primary)}/pg_wal/archive_status | grep -c ready"
             wait_until(lambda: int(primary.must(ready)) <= 4, 240, "the queue is cut to its limit")

@@ -32,8 +32,8 @@ def must_answer_for_their_roles(cluster: Cluster) -> None:
     primary = cluster.primary()
     standby = cluster.other(primary)
     passive = [503, 200, 200, 200, 200] if cluster.stack.reads_on_standbys else [503] * 5
-    wait_until(lambda: codes(primary) == [200, 503, 503, 503, 200, 200, 200], 20, "the primary answers as one")
-    wait_until(lambda: codes(standby) == [*passive, 200, 200], 20, "the standby answers as one")
+    wait_until(lambda: codes(primary) == [200, 503, 503, 503, 200, 200, 403], 20, "the primary answers as one")
+    wait_until(lambda: codes(standby) == [*passive, 200, 403], 20, "the standby answers as one")
     for server in (primary, standby):
         wait_until(lambda server=server: server.ssh(f"{AS_NOBODY} pgha check").rc == 0, 20, "pgha check is OK")
 
@@ -72,7 +72,7 @@ def test_no_endpoint_and_no_readable_file_shows_a_secret(cluster: Cluster) -> No
     hidden = [one for one in secrets.values() if isinstance(one, str) and len(one) > 16] + [":8099/pgha"]
     assert len(hidden) > 4
     for server in cluster.servers():
-        text = "".join(health.request(server, path)[1] for path in PATHS)
+        text = "".join(health.request(server, path)[1] for path in PATHS) + health.metrics(server)
         text += server.ssh(f"{AS_NOBODY} grep -rhs '' /etc/pgha /run/pgha-node /var/lib/pgha-node").stdout
         assert "health_port" in text
         assert not [one for one in hidden if one in text]
@@ -119,7 +119,7 @@ def test_stale_knowledge_is_503(cluster: Cluster) -> None:
     primary.must("systemctl kill --kill-whom=main --signal STOP pgha-observer")
     try:
         wait_until(lambda: codes(primary) == [503] * 6 + [200], 15, "every check fails")
-        assert "pgha_state_fresh 0" in health.request(primary, "/metrics")[1]
+        assert "pgha_state_fresh 0" in health.metrics(primary)
         assert primary.ssh("pgha check").rc == 3
     finally:
         primary.must("systemctl kill --signal CONT pgha-observer")

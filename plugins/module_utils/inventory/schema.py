@@ -308,8 +308,9 @@ _CLUSTER = {
     ),
     "monitors": Variable(
         "list",
-        "The addresses or networks of monitoring servers and load balancers. They may use the health endpoints and the "
-        "exporters, as may the cluster's hosts, `pgha_client_networks` and `pgha_poolers`.",
+        "The addresses or networks of monitoring servers and load balancers. Only they and the cluster's hosts get "
+        "`/metrics` and the exporters. The other health endpoints also answer `pgha_client_networks` and "
+        "`pgha_poolers`.",
         readers.network_list,
         default=[],
     ),
@@ -511,7 +512,7 @@ _PROXIES = {
         default={},
         keys={
             "port": Key("int", "Its port.", default=proxy_readers.PGBOUNCER["port"]),
-            "settings": Key("dict", "Settings for `pgbouncer.ini`, such as `default_pool_size`.", default={}),
+            "settings": Key("dict", "Settings for `pgbouncer.ini`, such as `pool_mode` (`session`).", default={}),
         },
     ),
     "pgpool": Variable(

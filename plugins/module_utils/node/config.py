@@ -34,6 +34,7 @@ class NodeConfig:
     :ivar rejoin: the value of ``pgha_rejoin``.
     :ivar standby: the arguments of the module pg_standby for this node.
     :ivar allowed: the addresses and networks that the health service answers.
+    :ivar monitors: those of them that may read the metrics.
     :ivar hook_user: the user that the alert hooks run as.
     :ivar failover_slots: the standbys synchronise logical failover slots.
     :ivar peers: the address at which the standbys reach each node.
@@ -56,6 +57,7 @@ class NodeConfig:
     standby: dict[str, object] = field(default_factory=dict)
     health_port: int = 0
     allowed: list[str] = field(default_factory=list)
+    monitors: list[str] = field(default_factory=list)
     hook_user: str = ""
     failover_slots: bool = False
     patroni: bool = False

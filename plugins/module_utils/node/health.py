@@ -61,10 +61,24 @@ def listen(port: int) -> socket.socket:
     return socket.create_server(("", port), backlog=MAX_CONNECTIONS)
 
 
+def _member_of(sources: Iterable[str]) -> Callable[[str], bool]:
+    """Return a test of whether an address is one of these, or in one of these networks."""
+    networks = [ipaddress.ip_network(one, strict=False) for one in sources]
+
+    @functools.lru_cache(maxsize=256)
+    def is_member(text: str) -> bool:
+        address = ipaddress.ip_address(text.partition("%")[0])
+        address = getattr(address, "ipv4_mapped", None) or address
+        return any(address in network for network in networks)
+
+    return is_member
+
+
 class HealthServer:
     """The server.
 
     :param allowed: addresses and networks. A connection from elsewhere is closed unread.
+    :param monitors: those of them that may read the metrics.
     """
 
     def __init__(
@@ -73,22 +87,17 @@ class HealthServer:
         allowed: Iterable[str],
         path: Path = snapshot.PATH,
         clock: Callable[[], float] = time.monotonic,
+        monitors: Iterable[str] = (),
     ) -> None:
         self._listener, self._path, self._clock = listener, path, clock
-        self._allowed = [ipaddress.ip_network(one, strict=False) for one in allowed]
         self._clients: dict[socket.socket, Client] = {}
         self._state: snapshot.Snapshot | None = None
         # Each HAProxy repeats the same few requests ten times a second.
         self._response = functools.lru_cache(maxsize=16)(self._render)
-        self._admits = functools.lru_cache(maxsize=256)(self._is_allowed)
+        self._admits, self._is_monitor = _member_of(allowed), _member_of(monitors)
         self._loop = Loop()
         listener.setblocking(False)
         self._loop.watch(listener.fileno(), self._accept)
-
-    def _is_allowed(self, text: str) -> bool:
-        address = ipaddress.ip_address(text.partition("%")[0])
-        address = getattr(address, "ipv4_mapped", None) or address
-        return any(address in network for network in self._allowed)
 
     def _accept(self) -> None:
         try:
@@ -111,7 +120,7 @@ class HealthServer:
         self._loop.forget(opened.fileno())
         opened.close()
 
-    def _answer(self, request: bytes) -> bytes:
+    def _answer(self, request: bytes, address: str) -> bytes:
         if len(request) > MAX_REQUEST_BYTES:
             return encode(refusal(HTTPStatus.REQUEST_HEADER_FIELDS_TOO_LARGE), with_body=True)
         words = request.partition(b"\n")[0].decode("ascii", "replace").split()
@@ -120,10 +129,10 @@ class HealthServer:
         if (state := snapshot.read(self._clock(), self._path)) is not self._state:
             self._state = state
             self._response.cache_clear()
-        return self._response(words[0], words[1])
+        return self._response(words[0], words[1], self._is_monitor(address))
 
-    def _render(self, method: str, target: str) -> bytes:
-        response = respond(method, target, self._state)
+    def _render(self, method: str, target: str, is_monitor: bool) -> bytes:
+        response = respond(method, target, self._state, with_metrics=is_monitor)
         return encode(response, with_body=method == "GET" or response.status is HTTPStatus.METHOD_NOT_ALLOWED)
 
     def _receive(self, opened: socket.socket) -> None:
@@ -133,7 +142,7 @@ class HealthServer:
             client.received += part
             if len(client.received) > MAX_REQUEST_BYTES or b"\n\n" in client.received.replace(b"\r", b""):
                 # A response fits into the socket's buffer.
-                opened.send(self._answer(client.received))
+                opened.send(self._answer(client.received, client.address))
             elif part:
                 return
         self._drop(opened)
@@ -167,7 +176,8 @@ def main(_arguments: Sequence[str]) -> int:
     """Run until killed."""
     logging.basicConfig(format="%(message)s")
     config = load()
-    server = HealthServer(_listen_when_free(config.health_port), [*LOOPBACK, *config.allowed])
+    listener = _listen_when_free(config.health_port)
+    server = HealthServer(listener, [*LOOPBACK, *config.allowed], monitors=[*LOOPBACK, *config.monitors])
     while True:
         keep_alive()
         until = time.monotonic() + IDLE_SECONDS

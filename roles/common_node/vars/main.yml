@@ -42,6 +42,7 @@ __common_node_config:
   rejoin: "{{ pgha_config.rejoin }}"
   health_port: "{{ pgha_config.health_port }}"
   allowed: "{{ pgha_health_sources }}"
+  monitors: "{{ pgha_config.metrics_sources }}"
   peers: "{{ pgha_topology.peers }}"
   config_directory: "{{ '' if pgha_config.service else postgresql_config_directory }}"
   proxies: "{{ pgha_config.proxies.ports | default([]) }}"

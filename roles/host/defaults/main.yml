@@ -7,7 +7,7 @@ host_failure_tolerance_seconds: 5
 host_time_sync: auto
 # [{name, protocol, ports, sources}]: ports that only these sources may reach. Empty disables the rules.
 host_firewall: []
-# More of the same, which apply only if host_firewall is not empty.
+# More of the same, which apply only if host_firewall is not empty, or if they have `always: true`.
 host_further_firewall: []
 # The VIPs. A node that does not hold one resets connections to it, so that clients retry at once.
 host_moving_addresses: []

@@ -31,7 +31,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: More entries like those of O(host_firewall), which apply only if that is not empty.
+        description: More entries like those of O(host_firewall), which apply only if that is not empty, or if their key C(always) is true.
       host_firewall:
         type: list
         elements: dict

@@ -6,7 +6,7 @@
     argv: "{{ __host_filter_probe }}"
   register: __host_filters
   changed_when: false
-  failed_when: __host_filters.rc not in [0, 1] or (__host_filters.rc == 1 and host_firewall | length > 0)
+  failed_when: __host_filters.rc not in [0, 1] or (__host_filters.rc == 1 and __host_restricted | length > 0)
   when: not __host_info.filters and (not ansible_check_mode or 'nftables' in host_installed.split())
   check_mode: false
 

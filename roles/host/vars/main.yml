@@ -13,6 +13,8 @@ __host_sysctl:
 __host_network_sysctl:
   net.ipv4.tcp_retries2: "{{ (host_failure_tolerance_seconds | pgha.cluster.timeouts).services.tcp_retries | string }}"
 __host_rules_unit: /etc/systemd/system/pgha-rules.service
+__host_restricted: >-
+  {{ host_firewall + host_further_firewall if host_firewall else host_further_firewall | selectattr('always', 'defined') | selectattr('always') }}
 __host_rules_check: "{{ '/usr/sbin/nft --check -f %s' if not ansible_check_mode else '' }}"
 __host_cluster_rules: "{{ host_rules_file | splitext | first }}.d/{{ host_cluster }}.nft"
 __host_rules_read: ["{{ __host_cluster_rules }}", "{{ host_rules_file }}"]

@@ -25,6 +25,12 @@ def request(server: Server, path: str, method: str = "GET", network: str = "publ
         connection.close()
 
 
+def metrics(server: Server) -> str:
+    """Return the metrics, which the node gives to itself but not to a client."""
+    fetch = f"import urllib.request as r; print(r.urlopen('http://127.0.0.1:{PORT}/metrics').read().decode())"
+    return server.must(f'python3 -c "{fetch}"')
+
+
 def code(server: Server, path: str) -> int:
     """Return the status code."""
     return request(server, path)[0]

@@ -20,15 +20,20 @@ def _rule(name: str, ports: Sequence[int], sources: Sequence[str]) -> dict[str, 
 
 
 def firewall(
-    topology: Mapping[str, Any], host: str, values: Mapping[str, Any], monitors: Sequence[str]
+    topology: Mapping[str, Any], host: str, values: Mapping[str, Any], askers: Sequence[str], monitors: Sequence[str]
 ) -> list[dict[str, Any]]:
     """Return the rules for the role ``host``.
 
     :param values: ``health_port``, ``monitoring`` and ``backup``.
+    :param askers: who may use the health endpoints.
+    :param monitors: who may use the exporters.
     """
-    ports = [values["health_port"]] if values["health_port"] else []
-    ports += [EXPORTER_PORTS[job] for job in ("node", "postgres", "hacluster") if values["monitoring"]]
-    rules = [_rule("monitoring", ports, monitors)] if ports and host in topology["database"] else []
+    rules = []
+    if values["health_port"] and host in topology["database"]:
+        rules.append(_rule("monitoring", [values["health_port"]], askers))
+    if values["monitoring"] and host in topology["database"]:
+        # They have no access control of their own.
+        rules.append(_rule("exporters", list(EXPORTER_PORTS.values()), monitors) | {"always": True})
     members = [name for name in (*topology["database"], topology["backup"]) if name]
     if values["backup"] and host in members:
         addresses = [address for name in members for address in topology["addresses"][name]]

@@ -59,7 +59,7 @@ def refusal(status: HTTPStatus, why: str = "") -> Response:
     return Response(status, json.dumps({"error": why or status.phrase}) + "\n")
 
 
-def respond(method: str, target: str, state: Snapshot | None) -> Response:
+def respond(method: str, target: str, state: Snapshot | None, *, with_metrics: bool = True) -> Response:
     """Answer one request.
 
     :param state: None if the published state is missing or stale.
@@ -69,6 +69,8 @@ def respond(method: str, target: str, state: Snapshot | None) -> Response:
     if method not in METHODS:
         return refusal(HTTPStatus.METHOD_NOT_ALLOWED)
     if path == "/metrics":
+        if not with_metrics:
+            return refusal(HTTPStatus.FORBIDDEN, "this address is not in pgha_monitors")
         return Response(HTTPStatus.OK, metrics.render(state), "text/plain; version=0.0.4; charset=utf-8")
     if path not in CHECKS:
         return refusal(HTTPStatus.NOT_FOUND)

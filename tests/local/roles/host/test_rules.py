@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.monitoring_layout import firewall
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 ROLE = PROJECT / "roles/host"
@@ -19,7 +20,7 @@ RULE = re.compile(
 )
 
 
-def placed(tmp_path: Path) -> list[str]:
+def placed(tmp_path: Path, **variables: object) -> list[str]:
     """Return the rule files of all clusters as the role renders them."""
     play = {
         "hosts": "all",
@@ -40,6 +41,7 @@ def placed(tmp_path: Path) -> list[str]:
             **yaml.safe_load((ROLE / "defaults/main.yml").read_text("utf-8")),
             "host_cluster": name,
             "host_firewall": [{"name": "vote_host", "protocol": "tcp", "ports": ["5403"], "sources": [address]}],
+            **variables,
         }
         for name, address in SERVERS.items()
     }
@@ -68,3 +70,13 @@ def test_a_port_shared_by_two_clusters_accepts_the_sources_of_both(rules: str, s
     """Within a table the first matching rule wins. Across tables any drop is final."""
     found = [one["verdict"] for one in RULE.finditer(rules) if one["sources"] in (None, source)]
     assert found[0] == verdict
+
+
+def test_without_a_firewall_only_the_exporters_are_restricted(tmp_path: Path) -> None:
+    values = {"health_port": 8008, "monitoring": True, "backup": {}}
+    further = firewall({"database": ["n1"], "backup": ""}, "n1", values, ["0.0.0.0/0"], ["10.78.0.50"])
+    text = placed(tmp_path, host_firewall=[], host_further_firewall=further)[0]
+    assert re.findall(r"tcp dport (.*)", text) == [
+        "{ 9100, 9187, 9664 } ip saddr { 10.78.0.50 } accept",
+        '{ 9100, 9187, 9664 } counter drop comment "exporters"',
+    ]

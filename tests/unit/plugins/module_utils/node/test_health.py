@@ -18,7 +18,9 @@ class Service:
         self.now, self.closing = 0.0, closing
         self.listener = closing.enter_context(socket.create_server(("127.0.0.1", 0)))
         (directory / "state.json").write_text(PRIMARY.as_json())
-        self.server = health.HealthServer(self.listener, ["127.0.0.0/30"], directory / "state.json", lambda: self.now)
+        self.server = health.HealthServer(
+            self.listener, ["127.0.0.0/30"], directory / "state.json", lambda: self.now, ["127.0.0.3"]
+        )
 
     def connect(self, source="127.0.0.1"):
         client = self.closing.enter_context(socket.create_connection(self.listener.getsockname(), 10, (source, 0)))
@@ -61,6 +63,13 @@ def test_a_request_may_come_in_parts(service):
 
 def test_an_unlisted_source_gets_nothing(service):
     assert service.connect("127.0.0.9").recv(1) == b""
+
+
+@pytest.mark.parametrize("path", [b"/metrics", b"/metrics/", b"/metrics?x"])
+def test_only_a_monitor_gets_the_metrics(service, path):
+    request = b"GET %s HTTP/1.1\r\n\r\n" % path
+    answers = [service.send(service.connect(source), request).recv(65536) for source in ("127.0.0.3", "127.0.0.2")]
+    assert [answer.split()[1] for answer in answers] == [b"200", b"403"]
 
 
 def test_a_slow_request_is_dropped_however_often_it_sends(service):

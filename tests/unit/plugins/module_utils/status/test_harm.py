@@ -6,6 +6,8 @@
 from dataclasses import replace
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Severity
+from ansible_collections.pgha.cluster.plugins.module_utils.status.harm import NODE_DOWN, VOTE_LOST, WRITES
 from ansible_collections.pgha.cluster.plugins.modules.cluster_status import decide
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
@@ -70,3 +72,7 @@ def test_what_was_asked_for_passes_or_was_there_is_no_harm(before, after):
 def test_only_a_port_of_a_proxy_that_answered_before_counts():
     assert harm(SOUND, SOUND, {HOST: True}, {HOST: True, VIP: False}) == ""
     assert f"no answer from {HOST}, {VIP}\nNext: " in harm(SOUND, SOUND, {VIP: True}, {HOST: False, VIP: False})
+
+
+def test_no_warning_fails_a_playbook():
+    assert not [code for code in WRITES | NODE_DOWN | VOTE_LOST if code.severity is Severity.WARNING]
