@@ -29,6 +29,7 @@
     pgbouncer_admin_sources: "{{ pgha_topology.database_addresses }}"
     pgbouncer_password: "{{ pgha_secrets.proxy_password }}"
     pgbouncer_settings: "{{ pgha_config.proxies.pgbouncer.settings }}"
+    pgbouncer_in_move: "{{ pgha_config.move | length > 0 }}"
     pgbouncer_tls_trusted: "{{ pgha_secrets.tls_ca_certificate ~ pgha_config.authorities }}"
     pgbouncer_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
     pgbouncer_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"

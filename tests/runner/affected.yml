@@ -79,7 +79,7 @@
   run: [journey-patroni, "patroni*"]
 - paths: ["*/site/*", "*/site.py", "*/site_*", "*_site*", "*/standby_cluster.py", "*promot*.yml", "*/_promotion_check.py"]
   run: ["journey-sites*", journey-migration]
-- paths: ["*/move/*", "*/model/move.py", "*/_move.py", "*/move.yml", "*_move.yml", "*_move_step.yml", playbooks/promote_cluster.yml]
+- paths: ["*/move/*", "*/model/move.py", "*/move_watch.py", "*/_move.py", "*/move.yml", "*_move.yml", "*_move_step.yml", playbooks/promote_cluster.yml]
   run: ["journey-move*"]
 - paths: [playbooks/tasks/pooler_logins.yml, "*/pause_expiry.py"]
   run: [journey-major_upgrade, journey-ordinary_days]

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service pgha-pgbouncer-expiry: resumes a PgBouncer whose pause has outlived whatever asked for it.
 
+During a logical move it also runs ``move_watch``.
+
 This module util is private to the collection.
 """
 
@@ -10,6 +12,7 @@ from __future__ import annotations
 
 import logging
 import re
+import threading
 import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
@@ -21,6 +24,7 @@ from ..postgres.gateway import PoolerConsole
 from ..postgres.local.link import SqlSession
 from ..postgres.pooler import CONSOLE
 from ..runtime.journal import configure_logging
+from .move_watch import Watch
 
 LOG = logging.getLogger("pgha-pgbouncer-expiry")
 POLL_SECONDS = 5.0
@@ -48,19 +52,18 @@ def watch(console: SqlSession, limit: float = PAUSE_SECONDS, interval: float = P
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run until killed. The arguments are the port and the file with the console's login."""
+    """Run until killed. The arguments are the port, the file with the console's login, and in a move the CA's file."""
     configure_logging()
-    while True:
+
+    def login() -> dict[str, Any]:
         user, password = Path(arguments[1]).read_text(encoding="utf-8").split('"')[1:4:2]
-        login: dict[str, Any] = {
-            "host": "127.0.0.1",
-            "port": arguments[0],
-            "user": user,
-            "password": password,
-            "dbname": CONSOLE,
-        }
+        return {"host": "127.0.0.1", "port": arguments[0], "user": user, "password": password, "dbname": CONSOLE}
+
+    for authority in arguments[2:]:
+        threading.Thread(target=Watch(login, Path(authority)).run, args=[threading.Event()], daemon=True).start()
+    while True:
         try:
-            with closing(PoolerConsole(**login, sslmode="require")) as console:
+            with closing(PoolerConsole(**login(), sslmode="require")) as console:
                 watch(console)
         except PghaError as error:
             LOG.warning("%s %s", error, error.said)

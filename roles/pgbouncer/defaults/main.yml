@@ -9,6 +9,7 @@ pgbouncer_admin_sources: []
 pgbouncer_user: pgha_proxy
 pgbouncer_password: ""
 pgbouncer_settings: {}
+pgbouncer_in_move: false
 pgbouncer_postgresql_port: 5432
 pgbouncer_postgresql_version: ""
 pgbouncer_hidden_roles: []

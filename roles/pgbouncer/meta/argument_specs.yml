@@ -29,6 +29,10 @@ argument_specs:
         elements: str
         default: []
         description: The addresses and networks of the clients.
+      pgbouncer_in_move:
+        type: bool
+        default: false
+        description: The cluster is a side of a logical move. Disconnects the clients of a database when it is closed or opened.
       pgbouncer_admin_sources:
         type: list
         elements: str

@@ -15,7 +15,9 @@ __pgbouncer_expiry_unit: /etc/systemd/system/pgha-pgbouncer-expiry.service
 __pgbouncer_expiry_service:
   description: Resume a PgBouncer that stays paused
   lines:
-    - "ExecStart=/usr/local/sbin/pgha-pgbouncer-expiry {{ pgbouncer_port }} {{ __pgbouncer_directory }}/userlist.txt"
+    - >-
+      ExecStart=/usr/local/sbin/pgha-pgbouncer-expiry {{ pgbouncer_port }} {{ __pgbouncer_directory }}/userlist.txt{{
+      ' ' ~ __pgbouncer_directory ~ '/ca.crt' if pgbouncer_in_move else '' }}
 __pgbouncer_pooling: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__pgbouncer_found.proxies', 'defined')
   | map(attribute='__pgbouncer_found.proxies.pgbouncer') | pgha.cluster.pooling(pgbouncer_settings) }}
