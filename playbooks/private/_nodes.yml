@@ -74,6 +74,7 @@
         postgresql_sizing:
           policy: "{{ pgha_config.sizing }}"
           new: "{{ pgha_data_plan.empty }}"
+          adopted: "{{ pgha_data_plan.first if 'adopt' == pgha_data_plan.actions.get(pgha_data_plan.first) else '' }}"
           memory: "{{ pgha_config.memory }}"
           storage: "{{ '' if pgha_config.capabilities.streaming else pgha_config.disk }}"
       when:

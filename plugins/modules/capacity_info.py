@@ -27,6 +27,10 @@ options:
     description: The file with the sized settings.
     type: path
     required: true
+  adopted:
+    description: Whether the cluster starts from the existing server on this node.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -41,6 +45,10 @@ capacity:
   description: C(memory) and C(disk) in bytes, C(cores), and the C(settings) in the file.
   returned: success
   type: dict
+inherited:
+  description: The file with the settings that all nodes take over from an earlier server; empty if there are none.
+  returned: success
+  type: str
 """
 
 import os
@@ -50,6 +58,7 @@ from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.system.hardware import MEMORY_LIMITS, memory_bytes
+from ..module_utils.postgres.config import inherited
 from ..module_utils.postgres.config.sizing import parse
 
 
@@ -64,7 +73,9 @@ def _disk(storage: Path) -> int:
     return shutil.disk_usage(next(one for one in (storage, *storage.parents) if one.exists())).total
 
 
-def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = MEMORY_LIMITS) -> dict[str, Any]:
+def work(
+    storage: Path, settings_file: Path, limits: tuple[Path, ...] = MEMORY_LIMITS, *, adopted: bool = False
+) -> dict[str, Any]:
     """Read the node."""
     capacity = {
         "memory": memory_bytes(limits),
@@ -72,14 +83,19 @@ def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = MEMORY_L
         "disk": _disk(storage),
         "settings": parse(_text(settings_file)),
     }
-    return {"changed": False, "capacity": capacity}
+    read = inherited.of_adopted if adopted else inherited.read
+    return {"changed": False, "capacity": capacity, "inherited": read(settings_file.parent.parent)}
 
 
 def main() -> None:
     """Entry point."""
     path = {"type": "path", "required": True}
-    arguments = {"storage": path, "settings_file": path}
-    run_module(arguments, lambda module: work(Path(module.params["storage"]), Path(module.params["settings_file"])))
+    arguments = {"storage": path, "settings_file": path, "adopted": {"type": "bool", "default": False}}
+
+    def read(params: dict[str, Any]) -> dict[str, Any]:
+        return work(Path(params["storage"]), Path(params["settings_file"]), adopted=params["adopted"])
+
+    run_module(arguments, lambda module: read(module.params))
 
 
 if __name__ == "__main__":

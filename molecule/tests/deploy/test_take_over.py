@@ -95,6 +95,7 @@ def test_a_pair_is_taken_over_with_its_data_and_settings(pair: Cluster) -> None:
     for server in (first, second):
         assert pair.must_sql(server, ORDERS, "shop") == "100000"
         assert pair.must_sql(server, "SHOW work_mem") == "5MB", "existing settings are kept"
+        server.must("grep pg_catalog.english /etc/postgresql/*/main/conf.d/00-pgha-inherited.conf")
         assert pair.must_sql(server, "SHOW wal_log_hints") == "on", "the cluster's settings override them"
         assert pair.must_sql(server, "SHOW archive_command") == "", "PostgreSQL 17 refuses two archive methods"
         server.must("grep 'by hand' /etc/postgresql/*/main/pg_hba.conf.*~")

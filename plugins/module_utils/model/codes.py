@@ -183,7 +183,7 @@ class Code(enum.Enum):
     SETTING_COSTLY = (Topic.SETTINGS, _WARNING, "A setting slows or weakens failover, or hides damaged data.")
     SETTING_OVERRIDDEN = (Topic.SETTINGS, _WARNING, "ALTER SYSTEM overrides a value that the deploy sets.")
     PACKAGES_DIFFER = (Topic.SETTINGS, _WARNING, "A package of PostgreSQL or an extension differs between the nodes.")
-    SETTING_DIFFERS = (Topic.SETTINGS, _WARNING, "A value set by ALTER SYSTEM differs between the nodes.")
+    SETTING_DIFFERS = (Topic.SETTINGS, _WARNING, "A value set outside the inventory differs between the nodes.")
     SLOT_NOT_REPLICATED = (
         Topic.SETTINGS,
         _WARNING,

@@ -16,12 +16,13 @@ from typing import Any
 
 from ..backup.config import is_configured
 from ..common.errors import PghaError
+from ..common.files import write_atomically
 from ..common.system.identity import acting_as
 from ..common.system.users import as_owner
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from ..postgres import gateway, pgdata
-from ..postgres.config import auto_conf
+from ..postgres.config import auto_conf, inherited
 from ..postgres.local.processes import Processes
 from ..postgres.model import State
 from ..postgres.rebuild import standby
@@ -67,6 +68,21 @@ def source_of(config: SiteConfig) -> Answer:
     return primary
 
 
+def _inherit(config: SiteConfig, source: compatibility.Traits, text: str) -> compatibility.Traits:
+    """Take over the source's settings if PostgreSQL starts with them here, and return what this node then offers."""
+    path, before = Path(config.config_directory, inherited.FILE), inherited.read(Path(config.config_directory))
+    write_atomically(path, text, 0o644)
+    try:
+        return traits.of_node(config, source)
+    except PghaError as error:
+        write_atomically(path, before, 0o644)
+        raise PghaError(
+            f"This node cannot use a setting of {config.peer.name} that changes the results of queries.",
+            said=error.said or error.message,
+            next_step=f"install that locale or time zone, or set another in pgha_postgresql_settings; {NOT_COPIED}",
+        ) from error
+
+
 def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bool) -> tuple[list[str], bool]:
     """Return the warnings about a server's data, and whether all of its databases were read."""
     source = traits.of_data(login)
@@ -87,6 +103,10 @@ def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bo
             f"This node cannot run the data of {config.peer.name}:\n" + "\n".join(f"  - {one}" for one in found),
             next_step="correct this, and run the playbook again" if copied else NOT_COPIED,
         )
+    if text := inherited.text_of(
+        {name: source.settings[name] for name in source.configured}, Path(config.config_directory)
+    ):
+        own = _inherit(config, source, text)
     return list(compatibility.warnings(source, own)), not source.unread
 
 

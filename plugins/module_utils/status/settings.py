@@ -17,6 +17,7 @@ from ..model.codes import Code, Topic
 from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.settings import HOT_STANDBY_LIMITS, Assignment, Origin
+from ..postgres.config import inherited
 from ..postgres.config.auto_conf import CONNECTION
 from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
 from ..postgres.config.setting_values import integer, word
@@ -182,6 +183,22 @@ def _differing(cluster: ClusterState) -> Iterator[Finding]:
             )
 
 
+def _of_own_files(cluster: ClusterState) -> Iterator[Finding]:
+    """Report what changes the results of queries, and only some nodes have in a file of their own."""
+    names = {
+        node.name: {one.name for one in _assignments(node) if one.origin is Origin.FILE} & inherited.NAMES
+        for node in cluster.nodes
+        if node.is_primary or node.is_standby
+    }
+    for node, own in names.items():
+        if lacking := sorted(name for name in own if not all(name in others for others in names.values())):
+            yield Finding(
+                Code.SETTING_DIFFERS,
+                f"a configuration file of {node} sets {', '.join(lacking)}, and another node lacks that: a failover "
+                "may change the results of queries. Move it to pgha_postgresql_settings",
+            )
+
+
 def _left_behind(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     """Report what stays on a node when the primary moves."""
     slots = node.replication.slots or (node.data.stored.slots if node.data.stored else ())
@@ -217,6 +234,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     if streaming:
         yield from _below_primary(cluster)
         yield from _differing(cluster)
+        yield from _of_own_files(cluster)
     for node in cluster.nodes:
         yield from _not_durable(cluster, node)
         yield from _unsupported(cluster, node)

@@ -191,7 +191,7 @@ argument_specs:
         default: {}
         description: >-
           For the entry point C(sizing). C(policy) and C(memory) are as C(pgha_sizing) and C(pgha_memory), C(new) is true before initdb,
-          and C(storage) names a block device that holds the data.
+          C(storage) names a block device that holds the data, and C(adopted) the node whose existing server the cluster starts from.
       postgresql_tls_renew_days:
         type: int
         default: 1825

@@ -9,6 +9,7 @@ import contextlib
 import json
 import multiprocessing
 import secrets
+import shutil
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -155,6 +156,7 @@ def _site(server: LocalPostgres, name: str, peer: Peer) -> LocalSite:
     etc, state = server.directory / f"{name}-etc", server.directory / f"{name}-state"
     for directory in (etc / "conf.d", state):
         directory.mkdir(parents=True)
+    shutil.chown(etc / "conf.d", server.directory.owner())
     own = ["listen_addresses = ''", f"port = {server.port}", f"unix_socket_directories = '{server.directory}'"]
     own += ["fsync = off", "shared_buffers = 16MB", f"hba_file = '{server.data}/pg_hba.conf'", *SETTINGS]
     (etc / "conf.d" / "50.conf").write_text("\n".join(own) + "\n", encoding="utf-8")

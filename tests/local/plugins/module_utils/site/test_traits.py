@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import psycopg
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL
@@ -25,17 +26,22 @@ def sites():
         yield a, b
 
 
-def test_settings_that_our_sessions_pin_are_listed_unless_the_inventory_has_them(sites):
+def test_settings_that_change_results_are_inherited_and_the_others_listed(sites):
     a, b = sites
-    lost = {"DateStyle": "German, DMY", "search_path": "caf\xe9, public", "statement_timeout": "9000"}
-    lost |= {"default_transaction_isolation": "serializable", "bytea_output": "escape", "client_encoding": "LATIN1"}
+    kept = {"DateStyle": "German, DMY", "search_path": "caf\xe9, public", "TimeZone": "Asia/Tokyo"}
+    kept |= {"default_transaction_isolation": "serializable", "bytea_output": "escape", "client_encoding": "LATIN1"}
     a.server.stop()
-    a.server.start(*(f"{name} = '{value}'" for name, value in lost.items()), "work_mem = 9MB")
+    a.server.start(
+        *(f"{name} = '{value}'" for name, value in kept.items()), "work_mem = 9MB", "statement_timeout = 9000"
+    )
     a.server.must("pg_ctl", "restart", "-D", a.server.data, "-l", "log", "-o", "-c random_page_cost=1.5")
     Path(b.config.config_directory, "conf.d/60.conf").write_text("work_mem = 9MB\n")
     said = "\n".join(b.copy()["warnings"])
-    assert not [name for name, value in lost.items() if f"{name} = {value}" not in said]
-    assert "random_page_cost = 1.5" in said and "work_mem" not in said
+    assert "random_page_cost = 1.5" in said and "statement_timeout = 9000" in said
+    assert not [name for name in (*kept, "work_mem") if name in said]
+    with psycopg.connect(**b.config.local, dbname="postgres", autocommit=True, client_encoding="UTF8") as session:
+        del kept["client_encoding"]
+        assert {name: session.execute(f"SHOW {name}").fetchone()[0] for name in kept} == kept
 
 
 def test_what_cannot_be_read_is_named(sites):

@@ -157,3 +157,18 @@ def test_nor_with_too_few_origins_or_prepared_transactions(server: LocalPostgres
     finally:
         drop = "SELECT pg_replication_origin_drop(roname) FROM pg_replication_origin"
         server.sql("ROLLBACK PREPARED 'one'", drop, "CHECKPOINT")
+
+
+def test_a_time_zone_that_only_one_node_has_is_reported(server: LocalPostgres) -> None:
+    def warnings(*nodes: dict[str, Any]) -> list[str]:
+        answers = [Answer(f"n{number}", True, node, {}, {}, ()) for number, node in enumerate(nodes, 1)]
+        expected = Expected("demo", "pacemaker", "sync", {}, "", frozenset(), False, "play ")
+        return list(on_topic(Topic.SETTINGS, answers, expected).warnings)
+
+    without = observed(server)
+    (server.data / "conf.d" / "99-own.conf").write_text("timezone = 'Asia/Tokyo'\n")
+    own = observed(server)
+    assert [warning.partition(",")[0] for warning in warnings(own, without)] == [
+        "a configuration file of n1 sets timezone"
+    ]
+    assert not warnings(own, own)

@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carries the settings that change the results of queries from an adopted server or a source to every node.
+
+They are in no WAL, so without them a failover or a promotion would move the time zone, and full-text lookups would
+miss rows. Every other file in ``conf.d`` overrides them.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from . import auto_conf, conf_lines
+
+FILE = "conf.d/00-pgha-inherited.conf"
+NAMES = frozenset((
+    "array_nulls", "backslash_quote", "bytea_output", "client_encoding", "datestyle", "default_text_search_config",
+    "default_transaction_isolation", "extra_float_digits", "gin_fuzzy_search_limit", "intervalstyle",
+    "lo_compat_privileges", "lc_monetary", "lc_numeric", "lc_time", "row_security", "search_path",
+    "standard_conforming_strings", "timezone", "timezone_abbreviations", "transform_null_equals", "xmlbinary",
+    "xmloption",
+))  # fmt: skip
+_HEADER = "# From the server that this cluster has taken over. To change one, set it in pgha_postgresql_settings.\n"
+
+
+def text_of(settings: Mapping[str, str], config_directory: Path) -> str:
+    """Return the file for a server's settings, without those of the inventory; empty if none is left."""
+    deployed = config_directory / "conf.d/50-pgha.conf"
+    wanted = NAMES - set(auto_conf.names(deployed.read_text(encoding="utf-8")) if deployed.exists() else ())
+    kept = dict(sorted((name.lower(), value) for name, value in settings.items() if name.lower() in wanted))
+    return auto_conf.assigned(_HEADER, kept) if kept else ""
+
+
+def of_adopted(config_directory: Path) -> str:
+    """Return the file for the server in this directory. A clone copies what ALTER SYSTEM has set."""
+    lines = conf_lines.read(config_directory / "postgresql.conf", config_directory)
+    return text_of({line.name: line.value for line in lines if line.file.name != auto_conf.NAME}, config_directory)
+
+
+def read(config_directory: Path) -> str:
+    """Return the file that a node has; empty if it has none."""
+    path = config_directory / FILE
+    return path.read_text(encoding="utf-8") if path.exists() else ""
