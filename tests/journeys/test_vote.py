@@ -19,7 +19,8 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS), disks=("/var",))
 UNTIDY = True
-MAX_REMOTE_CALLS = 120
+MAX_REMOTE_CALLS = 121
+"""Each of the two databases costs one."""
 
 
 def test_deploy(cluster, application, monkeypatch):
