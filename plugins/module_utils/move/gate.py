@@ -49,13 +49,9 @@ WHERE relkind IN ('r', 'p', 'f') ORDER BY name COLLATE "C"
 """
 ROWS_ONLY = f"{ROLE}_rows"
 """The publication of the tables in ``REFERENCED``. Their TRUNCATE travels as a row of the table ``truncated``."""
-REFERENCED = f"""
-WITH RECURSIVE referenced (oid) AS (
-    SELECT oid FROM ({RELATIONS}) AS r WHERE NOT ({REPLICATED})
-    UNION SELECT confrelid FROM referenced JOIN pg_constraint ON conrelid = referenced.oid AND contype = 'f')
-SELECT oid::regclass::text FROM referenced"""
-"""A subscriber truncates a table only together with all that refer to it, and is never told of a partitioned or an
-unlogged one."""
+REFERENCED = "SELECT confrelid::regclass::text FROM pg_constraint WHERE contype = 'f'"
+"""A subscriber truncates a table only together with all that refer to it. It is never told of a partitioned or an
+unlogged one, and leaves out one that it has not copied yet."""
 PUBLICATIONS = f"SELECT pubname FROM pg_publication WHERE pubname IN ('{ROLE}', '{ROWS_ONLY}') ORDER BY 1"
 PUBLISHED = f"""SELECT prrelid::regclass::text FROM pg_publication_rel JOIN pg_publication AS p ON p.oid = prpubid
 WHERE pubname IN ('{ROLE}', '{ROWS_ONLY}')"""
@@ -114,13 +110,21 @@ BEGIN
     END IF;
 END"""
 EVENTS = {f"{ROLE}_start": "ddl_command_start", f"{ROLE}_drop": "sql_drop", f"{ROLE}_end": "ddl_command_end"}
-TRUNCATE = f"""BEGIN
-    IF session_user = '{ROLE}' AND pg_trigger_depth() = 1 THEN
-        EXECUTE format('TRUNCATE ONLY %I.%I CASCADE', new.schema_name, new.table_name);
+TRUNCATE = f"""
+DECLARE
+    target regclass := to_regclass(format('%I.%I', new.schema_name, new.table_name));
+    unready oid[] := ARRAY(SELECT srrelid FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid
+                           WHERE subname = '{ROLE}' AND srsubstate <> 'r');
+BEGIN
+    IF session_user <> '{ROLE}' OR pg_trigger_depth() > 1 OR target = ANY (unready) THEN
+        RETURN new;
     END IF;
+    EXECUTE format(CASE cardinality(unready) WHEN 0 THEN 'TRUNCATE ONLY %s CASCADE' ELSE 'DELETE FROM ONLY %s' END,
+        target);
     RETURN new;
 END"""
-"""For the apply worker. It cascades only to tables that the same statement has truncated on the source."""
+"""For the apply worker. It cascades only to tables that the same statement has truncated on the source. During the
+first copy those may have later rows already."""
 INSTALL = f"""
 CREATE SCHEMA {ROLE};
 CREATE TABLE {ROLE}.marker (token uuid PRIMARY KEY);

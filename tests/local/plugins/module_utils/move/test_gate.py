@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal
+from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal, stream
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SCHEMA = (
     "CREATE TABLE regions (id int PRIMARY KEY); CREATE TABLE customers (id int PRIMARY KEY, r int REFERENCES regions)",
@@ -23,6 +24,7 @@ SCHEMA = (
     "current_setting('unix_socket_directories'), 'shop'); END$$",
     "CREATE USER MAPPING FOR postgres SERVER far; GRANT SELECT ON outside TO app",
     "CREATE FOREIGN TABLE remote (n int) SERVER far OPTIONS (table_name 'outside')",
+    "CREATE TABLE added (n int); GRANT ALL ON added TO app; ALTER EXTENSION postgres_fdw ADD TABLE added",
     "CREATE ROLE batch LOGIN; ALTER ROLE batch IN DATABASE shop SET default_transaction_read_only = false",
     "CREATE ROLE reader LOGIN; ALTER ROLE reader SET default_transaction_read_only = on",
     "ALTER ROLE app SET default_transaction_read_only = off",
@@ -134,6 +136,25 @@ def test_a_truncation_of_tables_with_foreign_keys_is_replicated(pair):
     must_follow_truncation(pair, pair.old, back=False)
 
 
+def test_so_is_one_while_only_one_of_them_has_been_copied(monkeypatch):
+    monkeypatch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])
+    fill = "INSERT INTO items VALUES ({0}); INSERT INTO lines VALUES ({0})"
+    tables = "CREATE TABLE items (id int PRIMARY KEY); CREATE TABLE lines (item int PRIMARY KEY REFERENCES items)"
+    enable, unready = stream.enable, "SELECT srrelid::regclass FROM pg_subscription_rel WHERE srsubstate <> 'r'"
+
+    def truncate_meanwhile(copy, database):
+        with copy.connect(database) as holder:
+            holder.run("BEGIN; LOCK public.lines")
+            enable(copy, database)
+            wait_until(lambda: pair.new.sql(unready, database="shop") == "lines", 60, "the others are copied")
+            pair.old.sql("TRUNCATE items, lines", fill.format(2), database="shop")
+
+    monkeypatch.setattr(stream, "enable", truncate_meanwhile)
+    with pair_with(tables, fill.format(1)) as pair:
+        pair.follow()
+        assert pair.compare()
+
+
 def test_the_copy_takes_no_write_whatever_the_role_sets(pair):
     must_be_closed(pair.new, pair.old)
     assert not pair.follow()["changed"]
@@ -144,6 +165,7 @@ def test_the_same_holds_after_the_promotion_and_the_end_restores_the_privileges(
     pair.promote()
     assert pair.new.sql(PRIVILEGES, database="shop") == before
     must_be_closed(pair.old, pair.new)
+    assert "read-only copy" in as_owner(pair.old, "BEGIN READ WRITE; INSERT INTO added VALUES (1)")
     must_follow_truncation(pair, pair.new, back=True)
     pair.move().end()
     pair.old.sql("ALTER DATABASE shop ALLOW_CONNECTIONS true")

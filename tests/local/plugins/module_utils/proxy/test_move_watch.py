@@ -43,7 +43,7 @@ def watched_pgbouncer(server, mode):
         thread.start()
         try:
             wait_until(lambda: watch.known, 60, "it has read the state")
-            yield
+            yield lambda: watch.known["shop"][0]
         finally:
             ended.set()
             thread.join()
@@ -73,11 +73,13 @@ def test_there_and_back(monkeypatch):
     monkeypatch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])
     with pair_with() as pair:
         pair.follow()
-        with watched_pgbouncer(pair.old, "transaction"), watched_pgbouncer(pair.new, "session"):
+        with watched_pgbouncer(pair.old, "transaction") as old, watched_pgbouncer(pair.new, "session") as new:
             for source, copy in ((pair.old, pair.new), (pair.new, pair.old)):
                 with connect(source) as writer, connect(copy) as reader:
                     assert writer.execute("TABLE balance").rowcount == reader.execute("TABLE balance").rowcount
                     pair.promote(back=copy is pair.old)
+                    closed = (source is pair.old, source is pair.new)
+                    wait_until(lambda closed=closed: (old(), new()) == closed, 30, "both have seen the promotion")
                     wait_until(
                         lambda both=(source, copy): writes(*both, target_session_attrs="read-write"),
                         30,
