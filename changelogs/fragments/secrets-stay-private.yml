@@ -9,7 +9,12 @@ security_fixes:
   - >-
     The certificates that the cluster issues to PgBouncer and Pgpool-II are valid only for a server. etcd, ZooKeeper, Patroni, pgBackRest
     and PostgreSQL accepted them from a client. The next deploy replaces them, which restarts Pgpool-II on one host at a time.
+  - >-
+    The passwords and the community of an SNMP fence device appear neither in the CIB nor on a command line.
 breaking_changes:
+  - >-
+    The deploy changes the parameters of SNMP fence devices that have a password or a community. If status then reports them as not
+    verified, repeat ``fence_check -e pgha_fence_test=<standby>`` for each node.
   - >-
     A deploy refuses to start DRBD on the public network, because DRBD does not encrypt. Add a ``replication`` network, or deploy once with
     ``-e pgha_accept=unencrypted_drbd``. A cluster that already replicates there deploys as before, with a warning.

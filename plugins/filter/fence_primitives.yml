@@ -9,7 +9,7 @@ DOCUMENTATION:
   description:
     - Takes the fence devices of the inventory and returns them with their agents' parameters, without any secret.
     - A secret named C(password) becomes the parameter C(password_script), or C(ipmitool_path) for an agent that would
-      otherwise show it on ipmitool's command line.
+      otherwise show it on ipmitool's command line. An SNMP agent gets placeholders, and the paths of wrappers for net-snmp.
     - A C(fence_scsi) device gets the reservation key of its node, and C(unfences) is true because the node must register that
       key when it joins the cluster.
     - A device that may report a suspended node as off gets C(pcmk_reboot_action=off), and one with a C(plug) or C(port) gets

@@ -6,7 +6,8 @@
 
 A secret never becomes a parameter: parameters are stored in the CIB, and fence agents put them on command lines. The
 fence agent gets the path of a script that prints the secret. Those that run ipmitool would still pass the password on
-its command line, so they get a wrapper that gives ipmitool a password file.
+its command line, so they get a wrapper that gives ipmitool a password file. Those that run net-snmp get a placeholder,
+and wrappers that replace it with a configuration file.
 
 fence_scsi does not cut power; it removes the node's reservation key from the disk. A node registers its own key when it
 joins the cluster (unfencing), so this device must also work on the node that it fences.
@@ -19,6 +20,7 @@ from __future__ import annotations
 import hashlib
 import math
 import re
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -35,6 +37,18 @@ IPMITOOL_AGENTS = frozenset({"fence_ipmilan", "fence_idrac", "fence_ilo3", "fenc
 SCSI_AGENT = "fence_scsi"
 # Secrets that fence agents can read from a script, through a parameter that ends in "_script". There are no others.
 _FROM_SCRIPT = frozenset({"password", "snmp_priv_passwd"})
+SNMP_AGENTS = frozenset(
+    f"fence_{name}"
+    for name in (
+        *("apc_snmp", "cisco_mds", "eaton_snmp", "emerson", "ibmblade", "ifmib", "intelmodular", "ipdu", "lindypdu"),
+        "tripplite_snmp",
+    )
+)
+_SNMP_PROGRAMS = ("snmpget", "snmpset", "snmpwalk")
+# The name of each secret in snmp.conf.
+_SNMP_SECRETS = {"community": "defCommunity", "password": "defAuthPassphrase", "snmp_priv_passwd": "defPrivPassphrase"}
+# The fence agent derives the SNMP version and the security level from which secrets it is given.
+_PLACEHOLDER = "pgha-placeholder"
 # Options that identify the node. If set by hand, two nodes could get the same key, and each would fence itself.
 _NODE_OPTIONS = frozenset({"key", "key_value", "nodename", "plug", "port"})
 # Agents that report "off" only for a machine that has lost its memory.
@@ -91,6 +105,8 @@ def device_of(raw: Mapping[str, Any]) -> Device:
     secrets = {
         "password" if key == "passwd" else str(key): str(value) for key, value in (raw.get("secrets") or {}).items()
     }
+    if agent in SNMP_AGENTS and "community" in options:
+        secrets.setdefault("community", options.pop("community"))
     for what in _problems(agent, options, secrets):
         raise refuse(what)
     off_seconds = _off_seconds(agent, raw.get("off_seconds"))
@@ -114,9 +130,9 @@ def _problems(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]
     exposed = sorted((_FROM_SCRIPT | {"passwd", "snmp_priv_password"}) & set(options))
     if exposed:
         yield f"has {', '.join(exposed)} as an option, which every user could read; put it under secrets"
-    unread = ", ".join(sorted(set(secrets) - _FROM_SCRIPT))
-    if unread:
-        taken = ", ".join(sorted(_FROM_SCRIPT))
+    supported = set(_SNMP_SECRETS if agent in SNMP_AGENTS else _FROM_SCRIPT)
+    if unread := ", ".join(sorted(set(secrets) - supported)):
+        taken = ", ".join(sorted(supported))
         yield f"has {unread} under secrets, but fence agents accept only {taken} there; options are not kept secret"
     if any("\n" in value for value in secrets.values()):
         yield "has a secret of more than one line"
@@ -186,7 +202,10 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         # fence_scsi can fence and unfence a node, but not reboot it.
         params |= {"key": reservation_key(device.server), "pcmk_reboot_action": "off"}
     for key in device.secrets:
-        if key == "password" and device.agent in ipmitool_agents:
+        if device.agent in SNMP_AGENTS:
+            params[key] = _PLACEHOLDER
+            params |= {f"{program}_path": f"{directory}/{device.name}.{program}" for program in _SNMP_PROGRAMS}
+        elif key == "password" and device.agent in ipmitool_agents:
             params["ipmitool_path"] = f"{directory}/{device.name}.ipmitool"
         else:
             params[f"{key}_script"] = f"{directory}/{device.name}.{key}_script"
@@ -203,8 +222,22 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
     }
 
 
+def _snmp_files(device: Device, directory: str) -> Iterator[dict[str, str]]:
+    own = f"{directory}/{device.name}.snmp"
+    quoted = {key: re.sub(r'["\\]', r"\\\g<0>", value) for key, value in device.secrets.items()}
+    yield {"path": own, "mode": "0600", "content": "".join(f'{_SNMP_SECRETS[key]} "{quoted[key]}"\n' for key in quoted)}
+    # net-snmp takes only a directory, and fencing must not depend on a disk with room for one.
+    yield {"path": f"{directory}/snmp.conf", "mode": "0600", "content": "includeFile /proc/self/fd/3\n"}
+    for name in _SNMP_PROGRAMS:
+        program = shlex.quote(device.options.get(f"{name}_path", f"/usr/bin/{name}"))
+        wrapper = _SNMP.format(placeholder=_PLACEHOLDER, directory=directory, program=program, own=own)
+        yield {"path": f"{directory}/{device.name}.{name}", "mode": "0700", "content": wrapper}
+
+
 def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmitool: str) -> list[dict[str, str]]:
     """Return path, mode and content of the files that the fence agent needs on a node that may use this device."""
+    if device.agent in SNMP_AGENTS and device.secrets:
+        return list(_snmp_files(device, directory))
     placed: list[dict[str, str]] = []
     for key, value in device.secrets.items():
         secret = f"{directory}/{device.name}.{key}"
@@ -240,4 +273,21 @@ while [ "$count" -gt 0 ]; do
     fi
 done
 exec {ipmitool} -f {secret} "$@"
+"""
+
+_SNMP = """#!/bin/sh
+# Managed by pgha.cluster. Wraps net-snmp, because the fence agent would pass the secrets on the command line, where
+# every user can read them. This drops each option whose value is the placeholder, and supplies a file instead.
+count=$#
+while [ "$count" -gt 0 ]; do
+    if [ "$count" -gt 1 ] && [ "$2" = {placeholder} ]; then
+        shift 2
+        count=$((count - 2))
+    else
+        set -- "$@" "$1"
+        shift
+        count=$((count - 1))
+    fi
+done
+SNMPCONFPATH=/etc/snmp:{directory} exec {program} "$@" 3<{own}
 """

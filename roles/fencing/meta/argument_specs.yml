@@ -42,7 +42,7 @@ argument_specs:
           secrets:
             description:
               - Secret parameters of the fence agent, which are kept out of the CIB.
-              - Only C(password), C(passwd) and C(snmp_priv_passwd) are supported.
+              - Only C(password), C(passwd), C(snmp_priv_passwd) and the C(community) of SNMP are supported.
             type: dict
             no_log: true
       fencing_self:

@@ -122,7 +122,7 @@ def test_the_wrapper_drops_the_password_argument_and_keeps_all_others(tmp_path: 
         ({"options": {"plug": "two\nlines"}}, "more than one line in the option plug"),
         ({"options": {"a b": "x"}}, "invalid option name"),
         ({"secrets": {"password": "two\nlines"}}, "more than one line"),
-        ({"agent": "fence_apc_snmp", "secrets": {"community": "two\nlines"}}, "community under secrets"),
+        ({"agent": "fence_redfish", "secrets": {"community": "two\nlines"}}, "community under secrets"),
         ({"agent": "fence_ibm_vpc", "secrets": {"apikey": "two\nlines"}}, "apikey under secrets"),
         ({"agent": "fence_scsi", "options": {"devices": "/dev/x", "key": "1"}}, "derived from the node name"),
     ],
