@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
@@ -12,6 +13,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 EXAMPLE = Example("pacemaker", "jmovea", "10.214")
 SECOND = Example("cloud", "jmoveb", "10.215", release="trixie", additions=(BACKUPS,))
 ROUND_TRIP_SECONDS = moves.ROUND_TRIP_SECONDS
+UNTIDY = True
 BY_HAND = """SET default_transaction_read_only = off; SET SESSION AUTHORIZATION pgha_move;
 UPDATE public.orders SET details = '{}' WHERE id = 1"""
 
@@ -27,10 +29,12 @@ def _fail_over(cluster):
 def test_the_first_deploy_lists_the_obstacles(sites):
     moves.must_start(sites)
     said = " ".join(sites.standby.playbooks.run("deploy").output.split())
-    for text in ("pgbench_history has no replica identity", "unlogged table public.carts", "in archive,", "ddl_freeze"):
+    tidy = ("pgbench_history has no replica identity", "unlogged table public.carts", "in archive,", "ddl_freeze")
+    for text in (*tidy, *moves.LEGACY_OBSTACLES):
         assert text in said, said[-3000:]
     assert "No move has begun" in sites.promote().output
     assert sites.application.ask("SELECT count(*) FROM pg_publication") == "0"
+    moves.prepare_legacy(sites.application.office, sites.application.ask_legacy)
 
 
 def test_it_follows_although_the_playbook_is_killed(sites):
@@ -52,8 +56,12 @@ def test_there_after_a_failover_of_the_copy(sites):
     moves.must_be_copy(sites.standby)
     moves.must_promote(sites, "there", killed_at="Wait until the move is promoted")
     moves.must_be_copy(sites.standby)
-    sites.application.must_be_intact()
-    sites.application.resume()
+    application = sites.application
+    application.ask_legacy(moves.SCHEDULE)
+    application.must_be_intact()
+    application.resume()
+    application.ask_legacy(moves.LEGACY_WRITES)
+    application.answers = legacy.answers(application.ask_legacy)
 
 
 def test_back_after_a_failover_of_the_new_cluster(sites):
@@ -62,6 +70,7 @@ def test_back_after_a_failover_of_the_new_cluster(sites):
     assert "has no backup [unprotected]" in " ".join(sites.promote().output.split())
     moves.must_promote(sites, "back", pgha_accept="unprotected")
     moves.must_be_copy(sites.standby)
+    assert legacy.answers(sites.application.ask_legacy) == sites.application.answers
 
 
 def test_a_failover_of_postgresql_15_needs_a_new_copy(sites):

@@ -21,11 +21,15 @@ from .schema import INTERNAL_TRIGGERS
 from .side import Side
 
 
-def _acl(column: str, kind: str, owner: str) -> str:
+def _grants(acl: str, wanted: str = "true") -> str:
     """PostgreSQL 17 adds MAINTAIN to ALL."""
-    return f"""(SELECT string_agg(DISTINCT concat(grantee::regrole, ' ', privilege_type, is_grantable) COLLATE "C", ',')
-        FROM aclexplode(coalesce({column}, acldefault({kind}, {owner})))
-        WHERE grantee <> {owner} AND privilege_type <> 'MAINTAIN')"""
+    grant = "concat(pg_get_userbyid(grantee), ' ', privilege_type, is_grantable)"
+    return f"""(SELECT string_agg(DISTINCT {grant} COLLATE "C", ',') FROM aclexplode({acl})
+        WHERE {wanted} AND privilege_type <> 'MAINTAIN')"""
+
+
+def _acl(column: str, kind: str, owner: str) -> str:
+    return _grants(f"coalesce({column}, acldefault({kind}, {owner}))", f"grantee <> {owner}")
 
 
 def _own(catalog: str, oid: str, kinds: str = "'e'") -> str:
@@ -53,8 +57,7 @@ OTHER_OBJECTS = {
     "pg_cast": "castfunc::regprocedure, castcontext, castmethod",
     "pg_collation": "collowner::regrole, collprovider, collisdeterministic",
     "pg_conversion": "conowner::regrole, conproc, condefault",
-    "pg_default_acl": """(SELECT string_agg(DISTINCT concat(grantee::regrole, ' ', privilege_type, is_grantable)
-        COLLATE "C", ',') FROM aclexplode(defaclacl) WHERE privilege_type <> 'MAINTAIN')""",
+    "pg_default_acl": _grants("defaclacl"),
     "pg_extension": "extowner::regrole",
     "pg_foreign_data_wrapper": f"fdwowner::regrole, {_sorted('fdwoptions')}, {_acl('fdwacl', repr('F'), 'fdwowner')}",
     "pg_foreign_server": f"srvowner::regrole, {_sorted('srvoptions')}, {_acl('srvacl', repr('S'), 'srvowner')}",
@@ -106,7 +109,7 @@ UNION ALL SELECT format('trigger %I on %s', tgname, name), row(tgfoid::regproced
 UNION ALL SELECT format('rule %I on %s', rulename, name), ev_enabled::text, concat(ev_qual, ev_action)
 FROM rel JOIN pg_rewrite ON ev_class = rel.oid
 UNION ALL SELECT format('policy %I on %s', polname, name), row(polcmd, polpermissive,
-    ARRAY(SELECT one::regrole::text COLLATE "C" FROM unnest(polroles) AS one ORDER BY 1))::text,
+    ARRAY(SELECT pg_get_userbyid(one) COLLATE "C" FROM unnest(polroles) AS one ORDER BY 1))::text,
         concat(polqual, polwithcheck)
 FROM rel JOIN pg_policy ON polrelid = rel.oid
 UNION ALL SELECT 'function ' || oid::regprocedure, row(proowner::regrole, prorettype::regtype, prosecdef, provolatile,
@@ -118,7 +121,7 @@ UNION ALL SELECT 'type ' || t.oid::regtype, row(typtype, typowner::regrole, form
     concat(typdefaultbin, ARRAY(SELECT conbin::text FROM pg_constraint WHERE contypid = t.oid ORDER BY oid))
 FROM pg_type AS t WHERE typnamespace IN (SELECT oid FROM space) AND typtype IN ('d', 'e', 'r')
     AND {_own("pg_type", "t.oid")}
-UNION ALL SELECT 'order of the columns of ' || name, ARRAY(SELECT row(attname, atttypid::regtype,
+UNION ALL SELECT 'order or definition of the columns of ' || name, ARRAY(SELECT row(attname, atttypid::regtype,
     {_acl("attacl", "'c'", "relowner")}, {_sorted("attfdwoptions")}) FROM pg_attribute
     WHERE attrelid = rel.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum)::text, ''
 FROM rel WHERE relkind <> 'S'
@@ -127,20 +130,23 @@ UNION ALL SELECT 'option list of ' || name, row({_sorted("reloptions")},
      JOIN pg_foreign_server AS s ON s.oid = ftserver WHERE ftrelid = rel.oid))::text, '' FROM rel
 UNION ALL SELECT 'state of the trigger ' || name, tgenabled::text, '' FROM ({INTERNAL_TRIGGERS}) AS t
 WHERE tgenabled <> 'O'
-UNION ALL SELECT format('%s of the %s %s', aspect, type, identity), detail, '' FROM (
+UNION ALL SELECT format('%s of the %s %s', aspect, type,
+    -- Whether a built-in type has its schema depends on the version.
+    regexp_replace(identity, '(?<=[(, ])"?pg_catalog"?[.]', '', 'g')), detail, '' FROM (
     {_OTHERS}
     UNION ALL SELECT tableoid, oid, 0, 'access list', {_acl("typacl", "'T'", "typowner")} FROM pg_type
     WHERE typtype IN ('d', 'e', 'r')
     UNION ALL SELECT classoid, objoid, objsubid, 'comment', {_exact("description")}::text FROM pg_description
     -- A restore looks some up again without a search path: those of NULLIF, IS DISTINCT FROM, CASE and USING.
     UNION ALL SELECT classid, objid, objsubid, 'choice of operators',
-        string_agg(DISTINCT refobjid::regoperator::text COLLATE "C", ',')
+        string_agg(DISTINCT replace(refobjid::regoperator::text, '"', '') COLLATE "C", ',')
     FROM pg_depend WHERE refclassid = 'pg_operator'::regclass AND classid <> 'pg_amop'::regclass
     AND NOT (classid = 'pg_constraint'::regclass AND objid IN (SELECT oid FROM pg_constraint WHERE contype <> 'c'))
     GROUP BY 1, 2, 3
     ) AS one (catalog, id, part, aspect, detail), pg_identify_object(catalog, id, part)
 WHERE id >= {FIRST_OID} AND coalesce(schema, '') !~ '^(pg_temp|pg_toast|information_schema$|{ROLE}$)'
-    AND (type, schema) IS DISTINCT FROM ('collation', 'pg_catalog') AND identity !~ '(^| )(pg_temp|{ROLE})'
+    AND (type, schema) IS DISTINCT FROM ('collation', 'pg_catalog')
+    AND identity !~ '(^| )"?(pg_temp|{ROLE})'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND (deptype = 'e'
         OR deptype = 'i' AND aspect = 'definition'))
 UNION ALL SELECT 'extension ' || quote_ident(extname), extnamespace::regnamespace::text, extversion FROM pg_extension

@@ -72,5 +72,5 @@ def refresh(source: Side, copy: Side, database: str, names: Sequence[str], say: 
                 f"The materialized view {name} in {database} cannot be refreshed{' in the pause' * bool(deadline)}.",
                 said=error.said,
                 next_step=f"run this again, and do not refresh it on {source.name} meanwhile" * bool(deadline),
-            )
+            ) from error.__cause__
         left = {name: left[name] for name in failures}

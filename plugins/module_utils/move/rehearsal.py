@@ -33,7 +33,7 @@ from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import SUPERUSER
 from ..postgres.local.link import code_of
 from ..postgres.local.processes import Processes
-from . import definitions, follow, gate, obstacles, row_checks, schema, shared_objects, stream, switch
+from . import definitions, derived, follow, gate, obstacles, row_checks, schema, shared_objects, stream, switch
 from .follow import Job
 from .obstacles import Obstacle
 from .row_checks import first_line
@@ -69,8 +69,9 @@ WHERE relkind = 'r' AND relpersistence = 'p' AND NOT added AND attnum > 0 AND NO
 GROUP BY name ORDER BY name"""
 NEEDS_OTHER_ROWS = ("23514", "P0001")
 """A check may look into another table, of which the sample has too little. It has been tried on the source."""
-POPULATED = f"""{QUOTE_ALL} SELECT name FROM ({gate.RELATIONS}) AS r JOIN pg_class USING (oid)
-WHERE r.relkind = 'm' AND relispopulated AND NOT added ORDER BY oid"""
+REFRESH_SECONDS = 10.0
+OF_THE_SAMPLE = ("21", "22", "23", "55", "57", "P0")
+"""The classes of errors that a materialized view may owe to missing rows or to the time limit."""
 TRY_SUBSCRIPTION = f"""BEGIN; CREATE SUBSCRIPTION {ROLE} CONNECTION %s PUBLICATION {ROLE}
 WITH (create_slot = false, enabled = false, slot_name = NONE)"""
 ANYTHING = (obstacles.FREEZE, obstacles.FULL, obstacles.LEFT_BEHIND)
@@ -165,9 +166,7 @@ def _restore(job: Job, source: Side, old: Side, databases: Sequence[str]) -> Ite
             )
         else:
             restored.append(database)
-            yield from (
-                Obstacle(f"after a dump and restore, {text}: create it again, or drop it") for text in different
-            )
+            yield from (Obstacle(f"after a dump and restore, {text}: rewrite or drop it") for text in different)
     shared_objects.carry_over(source, old, restored, job.own_roles, tablespaces=False)
 
 
@@ -189,9 +188,23 @@ def _fill(source: Side, side: Side, database: str) -> Iterator[Obstacle]:
                 yield Obstacle(f"in {database}, the copy would reject rows of {plain(table)}: {first_line(failed)}")
 
 
+def _refresh(job: Job, source: Side, old: Side, database: str) -> Iterator[Obstacle]:
+    """The promotion must compute each materialized view on this node."""
+    for name in source.column(f"{derived.OF_KIND} relkind = 'm' ORDER BY oid", database=database):
+        try:
+            derived.refresh(source, old, database, [name], job.say, deadline=time.monotonic() + REFRESH_SECONDS)
+        except PghaError as failed:
+            if not code_of(failed).startswith(OF_THE_SAMPLE):
+                yield Obstacle(
+                    f"in {database}, the materialized view {plain(name)} cannot be refreshed: {first_line(failed)}"
+                )
+
+
 def _there_and_back(job: Job, source: Side, old: Side, new: Side) -> Iterator[Obstacle]:
     databases = old.databases()
-    if rejected := [obstacle for database in databases for obstacle in _fill(source, old, database)]:
+    if rejected := [
+        one for name in databases for one in (*_fill(source, old, name), *_refresh(job, source, old, name))
+    ]:
         yield from rejected
         return
     job = replace(

@@ -150,11 +150,11 @@ class Writers:
 
 
 @contextlib.contextmanager
-def pair_with(*statements: str) -> Iterator[Pair]:
+def pair_with(*statements: str, settings: tuple[str, ...] = ()) -> Iterator[Pair]:
     """Provide an empty new server, and an old one with the database ``shop``, in which its owner has run these."""
     binaries()
     oldest = min(Path("/usr/lib/postgresql").glob("*/bin/initdb")).parent
-    with local_postgres(*SETTINGS, programs=oldest) as old, local_postgres(*SETTINGS) as new:
+    with local_postgres(*SETTINGS, *settings, programs=oldest) as old, local_postgres(*SETTINGS, *settings) as new:
         for server in (old, new):
             server.sql(f"CREATE ROLE {ROLE} SUPERUSER LOGIN")
         old.sql("CREATE ROLE app LOGIN PASSWORD 'secret'", "CREATE DATABASE shop OWNER app")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
+from ..clients import legacy
 from ..clients.application import Application
 from ..servers.examples import SHOP, ExampleCluster
 from ..servers.lab import wait_until
@@ -18,6 +19,35 @@ ARCHIVE = "archive"
 """The second database."""
 ROUND_TRIP_SECONDS = 0.002
 """Both clusters are in one place."""
+LEGACY_OBSTACLES = (
+    "the subscription rates",
+    "the table public.tags has no replica identity",
+    "the materialized view public.daily",
+    "the pg_cron job daily",
+    "the constraint not_due on public.vouchers does not hold",
+    "the constraint positive on public.vouchers does not hold",
+    "the constraint short on public.vouchers fails",
+)
+LEGACY_WRITES = """SET ROLE shop; INSERT INTO entries_2017 VALUES (21, 100, 0);
+DELETE FROM tags WHERE ctid = (SELECT min(ctid) FROM tags WHERE tag = 'twin');
+INSERT INTO "order" ("user", "when", net) VALUES (1, '2017-03-11 01:00Z', 5);
+REFRESH MATERIALIZED VIEW CONCURRENTLY daily"""
+"""Each is easy to replicate wrongly."""
+SCHEDULE = "SELECT cron.schedule('daily', '0 3 31 2 *', 'REFRESH MATERIALIZED VIEW CONCURRENTLY daily')"
+
+
+def prepare_legacy(office: legacy.HeadOffice, sql: legacy.Sql) -> None:
+    """Do what the refusal of the untidy database says."""
+    office.unsubscribe(sql)
+    sql("""ALTER TABLE vouchers DROP CONSTRAINT not_due, DROP CONSTRAINT positive;
+        ALTER FUNCTION is_code SET search_path = public""")
+
+
+def complete_legacy(office: legacy.HeadOffice, sql: legacy.Sql) -> None:
+    """After the end of the move, set up again what was dropped or left behind."""
+    sql(f"""ALTER TABLE vouchers ADD CONSTRAINT not_due CHECK (due > now()) NOT VALID,
+        ADD CONSTRAINT positive CHECK (amount > 0) NOT VALID; {SCHEDULE}""")
+    office.subscribe(sql)
 
 
 def declare(sites: Sites, source: dict[str, Any] | None = None) -> None:
@@ -29,7 +59,11 @@ def declare(sites: Sites, source: dict[str, Any] | None = None) -> None:
     if not source:
         old.declare("site", {"pgha_standby_cluster": {"method": "logical", **describe(new)}})
         new.playbooks.variables["pgha_secrets_file"] = str(old.inventory / "group_vars" / "secrets.yml")
+    if sites.application.office:
+        variables["pgha_postgresql_settings"]["max_logical_replication_workers"] = 5
     for cluster in (old, new):
+        if cluster is new and sites.application.office:
+            variables["postgresql_extra_packages"] = [legacy.PACKAGE.replace("15", "17")]
         cluster.declare("application", variables)
         cluster.playbooks.variables["pgha_client_networks"] = [f"{one.prefix}.0.0/16" for one in (old, new)]
 
@@ -91,6 +125,8 @@ def must_end(application: Application, playing: ExampleCluster, other: ExampleCl
     for cluster in (playing, other):
         assert cluster.must_sql(cluster.primary(), left) == ""
     assert application.ask("SELECT nspname FROM pg_namespace WHERE nspname ~ 'move'") == ""
+    if application.office:
+        complete_legacy(application.office, application.ask_legacy)
     application.stop()
     application.hosts = ""
     application.resume()
