@@ -76,6 +76,7 @@ def test_variables_in_the_manual_exist() -> None:
         "drill",
         "verifier",
         "move",
+        "move_rows",
     }
     series = {*metrics.GAUGES, metrics.FRESH[0], metrics.EVENTS[0]}
     unknown = [

@@ -9,7 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from ..common.errors import PghaError
 from . import gate, settings
@@ -21,7 +21,8 @@ VIEWS = f"""SELECT portable, concat_ws(' ', c.oid, c.xmin), name, relowner, reli
 FROM ({gate.RELATIONS}) AS r JOIN pg_class AS c USING (oid) WHERE r.relkind = 'm' AND NOT added"""
 """Each REFRESH updates the row of its view."""
 REFRESH = """SET LOCAL statement_timeout = %s;
-SELECT set_config(name, value, true) FROM unnest(%s::text[], %s::text[]) AS setting (name, value);
+SELECT set_config(name, value, true) FROM unnest(%s::text[], %s::text[]) AS setting (name, value)
+WHERE name NOT IN (SELECT lower(name) FROM pg_settings WHERE context <> 'user');
 REFRESH MATERIALIZED VIEW """
 
 
@@ -51,26 +52,33 @@ def refresh(source: Side, copy: Side, database: str, names: Sequence[str], say: 
 
     All are emptied first, so that a view which reads another fails until that one is populated.
     """
+
+    def attempt(name: str, statement: str, given: Mapping[str, str]) -> PghaError | None:
+        timeout = max(int((deadline - time.monotonic()) * 1000), 1) if deadline else 0
+        statement = REFRESH + statement.replace("%", "%%")
+        try:
+            copy.ask(statement, timeout, [*given], [*given.values()], database=database, seconds=LONG_SECONDS)
+        except PghaError as failed:
+            return PghaError(
+                f"The materialized view {name} in {database} cannot be refreshed{' in the pause' * bool(deadline)}.",
+                said=failed.said,
+                next_step=f"run this again, and do not refresh it on {source.name} meanwhile" if deadline else None,
+            )
+        return None
+
     left = {}
     for portable, _version, name, owner, populated in source.ask(VIEWS, database=database):
         if portable in names:
-            copy.ask(f"REFRESH MATERIALIZED VIEW {portable} WITH NO DATA", database=database, seconds=LONG_SECONDS)
+            if error := attempt(name, f"{portable} WITH NO DATA", {}):
+                raise error
             if populated:
-                left[name] = REFRESH + portable.replace("%", "%%"), settings.of_role(source, database, owner)
+                left[name] = portable, settings.of_role(source, database, owner)
     while left:
         failures = {}
-        for name, (statement, given) in left.items():
+        for name, (portable, given) in left.items():
             say(f"{database}: refreshing {name}")
-            timeout = max(int((deadline - time.monotonic()) * 1000), 1) if deadline else 0
-            try:
-                copy.ask(statement, timeout, [*given], [*given.values()], database=database, seconds=LONG_SECONDS)
-            except PghaError as failed:
-                failures[name] = failed
+            if error := attempt(name, portable, given):
+                failures[name] = error
         if len(failures) == len(left):
-            name, error = next(iter(failures.items()))
-            raise PghaError(
-                f"The materialized view {name} in {database} cannot be refreshed{' in the pause' * bool(deadline)}.",
-                said=error.said,
-                next_step=f"run this again, and do not refresh it on {source.name} meanwhile" * bool(deadline),
-            ) from error.__cause__
+            raise next(iter(failures.values()))
         left = {name: left[name] for name in failures}

@@ -36,8 +36,7 @@ SELECT DISTINCT ON (lower(name)) lower(name), value, rank > 1 FROM (
     UNION ALL SELECT name, value, 2 + (setdatabase <> 0)::int + 2 * (setrole <> 0)::int, 0
     FROM pg_db_role_setting, pg_options_to_table(setconfig) AS setting (name, value)
     WHERE setdatabase IN (0, {gate.THIS_DATABASE}) AND setrole IN (0, %s)) AS given (name, value, rank, line)
-WHERE lower(name) = ANY (%s::text[])
-    OR name ~ '[.]' AND name NOT IN (SELECT name FROM pg_settings WHERE context <> 'user')
+WHERE lower(name) = ANY (%s::text[]) OR name ~ '[.]'
 ORDER BY lower(name), rank DESC, line DESC"""
 """Also the application's own settings, and whether the value is that of a role or database."""
 

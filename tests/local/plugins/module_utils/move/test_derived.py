@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
+
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.move import contents, rehearsal, switch
+from ansible_collections.pgha.cluster.plugins.module_utils.move import contents, derived, rehearsal, settings, switch
 from ansible_collections.pgha.cluster.tests.support.local.moves import pair_with, refusal
 
 TWINS = {"citext": ("sql", "SQL"), "interval": ("1 mon", "30 days"), "numeric": ("1.0", "1.00"), "float8": ("0", "-0")}
@@ -76,6 +78,18 @@ def test_a_large_object_on_the_copy_is_a_difference(pair):
         assert "shop on new has large objects" in refusal(pair.compare)
     finally:
         pair.by_hand(pair.new, "SELECT lo_unlink(7)")
+
+
+def test_a_view_that_takes_too_long_in_the_pause_is_given_up_by_name(pair):
+    move = pair.move()
+    with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
+        assert settings.of_role(source, "shop", 0)["timezone"] == "America/New_York"
+        with copy.connect("shop") as holder:
+            holder.run("BEGIN; LOCK public.sales")
+            said = refusal(
+                derived.refresh, source, copy, "shop", [*derived.versions(source, "shop")], print, deadline=1
+            )
+    assert "public.days in shop cannot be refreshed in the pause" in said
 
 
 def test_a_materialized_view_has_its_owners_settings(pair):

@@ -99,7 +99,8 @@ def test_ddl_is_frozen_also_for_a_superuser_and_leaves_nothing(pair, statement):
 
 def test_the_sessions_of_a_deploy_pass_the_freeze(pair):
     with Session(**pair.old.login, dbname="shop", options="-c session_replication_role=replica") as session:
-        session.run("GRANT USAGE ON SCHEMA information_schema TO batch")
+        session.run("GRANT CREATE ON SCHEMA information_schema TO batch")
+        assert session.run("SELECT has_schema_privilege('batch', 'information_schema', 'CREATE')") == [(True,)]
 
 
 def must_follow_truncation(pair, source, *, back):
