@@ -51,6 +51,7 @@ class Configuration(NamedTuple):
     fencing: bool = False
     vrrp: bool = False
     etcd: bool = False
+    subscribes: bool = False
 
 
 class Node(NamedTuple):
@@ -268,6 +269,7 @@ class Cluster:
             caught_up=streaming and sync == PROVEN and not node.ahead,
             received=int(node.postgres is STANDBY and peer.clean and not peer.ahead),
             clean=node.clean,
+            orphaned=self.configuration.subscribes and node.promoted and node.postgres is STOPPED and not node.clean,
             ran_as_primary=node.promoted and node.postgres is STOPPED,
             answers=peer.postgres is not STOPPED
             and (linked(node, peer, "heartbeat") or linked(node, peer, "replication")),

@@ -30,7 +30,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import pl
 
 PERIOD = 3.2
 BOOT = "this boot"
-LONGEST = {"cut off": 1, "unreached": 3}
+LONGEST = {"cut off": 1, "unreached": 3, "orphaned": 5}
 """The periods after which a duration has passed every timeout that applies to it; 2 for the others."""
 NOT_STATE = {
     "_settings",

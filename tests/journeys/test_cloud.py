@@ -5,7 +5,7 @@
 
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults
-from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps
+from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps, subscriber
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
@@ -16,6 +16,10 @@ RECORD = "/var/lib/pgha-agent/record.json"
 
 def test_deploy(application):
     must_deploy_and_start(application)
+
+
+def test_a_subscription_skips_no_row(application):
+    subscriber.must_skip_no_row(application)
 
 
 def test_power_cut(application):

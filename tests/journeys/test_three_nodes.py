@@ -5,7 +5,7 @@
 
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults
-from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations import steps, subscriber
 from ansible_collections.pgha.cluster.tests.support.servers.examples import THIRD_NODE, Example
 
 EXAMPLE = Example("pacemaker", "jthree", "10.155", "trixie", (THIRD_NODE,))
@@ -21,6 +21,10 @@ def test_switchover(application):
 
 def test_crash(application):
     steps.must_survive_crash(application)
+
+
+def test_a_subscription_skips_no_row(application):
+    subscriber.must_skip_no_row(application)
 
 
 def test_power_cut(application):

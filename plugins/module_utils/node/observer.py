@@ -59,6 +59,7 @@ from .state.snapshot import (
     ServiceView,
     Snapshot,
 )
+from .subscriber import Subscriber
 
 LOG = alerts.LOG
 TICK_SECONDS, POLL_SECONDS, CHORE_SECONDS = 0.15, 1.0, 5.0
@@ -160,6 +161,7 @@ class Observer:
         self._unrecorded: deque[dict[str, Any]] = deque(maxlen=events.KEPT)
         self._service_files = DirectoryWatch([UNITS if config.unit else Path(config.data_directory)])
         self._manager_files = DirectoryWatch([self._spool, *manager.directories])
+        self._subscriber = Subscriber(config, run_directory, self._wake_service)
         self.loop = Loop()
         self.workers = {
             "service": Worker("service", self._poll_service, self._service_events),
@@ -167,7 +169,11 @@ class Observer:
             "chores": Worker("chores", self._do_chores),
             "alerts": Worker("alerts", self._send),
             "records": Worker("records", self._store),
+            "subscriptions": Worker("subscriptions", self._subscriber.watch),
         }
+
+    def _wake_service(self) -> None:
+        self.workers["service"].wake()
 
     @property
     def _unsettled(self) -> bool:
@@ -193,7 +199,7 @@ class Observer:
         if reshaped:
             self.workers["manager"].wake()
         self.loop.wake()
-        if reshaped or new_second:
+        if reshaped or new_second or self._subscriber.due:
             self._maintain(answers=not poll.unanswered and seen.state in (PRIMARY, STANDBY))
         return TICK_SECONDS if self._unsettled else POLL_SECONDS
 
@@ -201,6 +207,8 @@ class Observer:
         """Do the other work that needs the connection to PostgreSQL."""
         probe = self._service if answers and isinstance(self._service, PostgresProbe) else None
         ask = probe.ask if probe else None
+        with self._logged("subscriptions"):
+            self._remedies.extend(self._subscriber.protect(None if self._idle else ask, self._seen))
         with self._logged("replication slots"):
             if ask and self._config.failover_slots:
                 failover_slots.maintain(ask, self._seen, self._view.members, self._state_directory)

@@ -167,6 +167,15 @@ class Guard:
         # The successor's health endpoint says "primary" only when this node no longer claims that.
         return not o.own.token and now - self._ran_at < QUIET_SECONDS and not o.primary_runs
 
+    def _restarts_in_place(self) -> bool:
+        return (node := self._node) is not None and self._store.restarts_in_place(node.monitor.processes)
+
+    def _crashed(self, why: str) -> None:
+        if self._restarts_in_place():
+            LOG.warning("%s: it has a subscription, so the next monitor restarts it in place", why)
+        else:
+            report_failure("postgresql", self._settings.name, why)
+
     def _refusal(self, o: Observation, promotion: Promotion) -> str:
         if o.own.postgres is not Postgres.STANDBY:
             return f"PostgreSQL is {o.own.postgres}"
@@ -239,6 +248,8 @@ class Guard:
         self._note_changes(node, o)
         self._unanswered.update(refreshing)
         writes = self._promotion is None and (self._unanswered or not self._would_delay_failover(o, now))
+        # Without its score, Pacemaker would not wait for the monitor that restarts it.
+        writes = writes and not (o.own.postgres is Postgres.STOPPED and self._restarts_in_place())
         answers = [functools.partial(self._refreshed, client) for client in refreshing]
         self._cib.order(o if writes else None, self._view_pause(now), *answers)
         refreshing.clear()
@@ -319,9 +330,8 @@ class Guard:
 
     def serve(self, settings_file: Path) -> None:
         """Run until the settings change; systemd then starts the service again."""
-        settings, written, self._serving = self._settings, settings_file.stat().st_mtime_ns, True
-        report = functools.partial(report_failure, "postgresql", settings.name)
-        watch = Watch(lambda: self._node.instance.data if self._node else None, report)
+        written, self._serving = settings_file.stat().st_mtime_ns, True
+        watch = Watch(lambda: self._node.instance.data if self._node else None, self._crashed)
 
         def is_outdated() -> bool:
             return settings_file.stat().st_mtime_ns != written

@@ -225,6 +225,14 @@ class Resource:
             self._launch()
             self._refreshed()
 
+    def _restart_subscriber(self) -> None:
+        """Start a primary whose postmaster has died. No refresh comes first: it would withdraw the promotion score."""
+        processes = self._processes
+        if self._store.token().startswith(self._pacemaker) and self._store.restarts_in_place(processes):
+            processes.kill()
+            self._launch()
+            self._refreshed()
+
     def monitor(self, *, probe: bool) -> Exit:
         """Report the role.
 
@@ -232,6 +240,8 @@ class Resource:
         """
         if self._processes.postmaster() is None and self._store.restarting.exists():
             self._restart_primary()
+        if self._processes.postmaster() is None and not probe:
+            self._restart_subscriber()
         if self._processes.postmaster() is None:
             return self.start() if self._store.demoted.exists() else Exit.NOT_RUNNING
         self._store.demoted.unlink(missing_ok=True)

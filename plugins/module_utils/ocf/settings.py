@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..postgres.local.processes import SUBSCRIBES
 from .core.model import Policy
 from .requests import RUN_DIRECTORY
 
@@ -45,6 +46,7 @@ class Settings:
     run_directory: str = RUN_DIRECTORY
     timeouts_file: str = "/etc/pgha/standby.conninfo"
     disk_hang_file: str = "/run/resource-agents/pgha-disk-hangs"
+    subscribes_file: str = str(SUBSCRIBES)
 
     @classmethod
     def load(cls, path: Path = PATH) -> Settings:

@@ -17,9 +17,11 @@ from pathlib import Path
 
 from ..common.files import file_lock
 from ..common.unknown import Unknown
+from ..postgres.local.processes import Processes
 from ..postgres.shutdown import text_of
 from ..runtime import records
 from ..runtime.reserve import keep_spare
+from .core.decide import may_be_primary
 from .core.model import Record
 from .core.serialization import CHECKSUM, read_record, record_text
 from .requests import DEMOTED, FENCED
@@ -48,6 +50,7 @@ class Store:
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
         self.fenced, self.restarting = self._run / FENCED, self._run / "restarting"
         self._copy, self._node = self._run / "record.json", f"{settings.name} {settings.addresses.get(settings.name)}"
+        self._name, self._subscribes = settings.name, Path(settings.subscribes_file)
 
     def prepare(self) -> None:
         """Create the directories."""
@@ -120,6 +123,14 @@ class Store:
     def drop_token(self) -> None:
         """End the run."""
         self._token.unlink(missing_ok=True)
+
+    def restarts_in_place(self, processes: Processes) -> bool:
+        """Return whether the next monitor is to start this primary again if its postmaster dies.
+
+        A subscription may then have confirmed rows that no standby has. See docs/adr/subscriptions.md.
+        """
+        runs = self._subscribes.exists() and bool(self.token()) and processes.has_pid_file()
+        return runs and not processes.is_standby() and may_be_primary(self.record(), self._name)
 
     def instance(self) -> Instance | None:
         """Return the parameters of the last action; None before Pacemaker's first probe."""

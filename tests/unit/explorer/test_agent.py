@@ -65,6 +65,13 @@ def test_two_faults_lose_no_commit(name):
     assert not result.unsafe, str(result.unsafe)
 
 
+@pytest.mark.parametrize("name", CONFIGURATIONS if LARGE else ["etcd"])
+def test_the_restart_of_a_crashed_subscriber_loses_no_commit(name):
+    configuration, kinds = CONFIGURATIONS[name]._replace(subscribes=True), () if LARGE else ("crash", "isolation")
+    result = explore(AgentModel(configuration, faults=2, races=1, kinds=kinds), liveness=False)
+    assert not result.unsafe, str(result.unsafe)
+
+
 BLIND, REVERTED = "partition with a blind witness", "reverted record"
 IGNORES_WITNESS = (
     Engine.tick,

@@ -25,6 +25,8 @@ CHECK_POWER_SECONDS = 2.0
 """The time that a power status query usually needs at most. Fencing preempts a query that takes longer."""
 FENCE_PATIENCE_SECONDS = 5.0
 """A node that has won in etcd waits this long for a fence device. A dead BMC would take half a minute to fail."""
+RESTART_SECONDS = 15.0
+"""A subscriber whose postmaster has died hands over if it is still down after this long, and not in crash recovery."""
 OVERTAKEN = "etcd shows that the peer has taken over"
 
 
@@ -105,7 +107,13 @@ def _primary(o: Observation) -> Decision:
     # Not immediately: a single lost ping would force the last node through crash recovery.
     if _isolated(o) and o.isolated_for > o.timing.isolation_timeout:
         return Decision(Action.STOP, "cut_off", ISOLATED)
+    return _hand_over_or_lead(o)
+
+
+def _hand_over_or_lead(o: Observation) -> Decision:
     cause = _handover_cause(o)
+    if cause and o.orphaned:
+        return Decision(Action.STOP, "orphans", "processes of a dead postmaster are in the way of its restart")
     if cause:
         refusal = handover_blocker(o)
         if not refusal:
@@ -313,6 +321,9 @@ def _restart_or_offer(o: Observation, *, rebooted: bool) -> Decision:
             )
             return _arbitrate(o, "the standby is lost", start)
         return no_action("doubtful", f"{WAS_ISOLATED}: only the peer can confirm that it has not taken over")
+    if o.orphaned and o.orphaned_for <= RESTART_SECONDS:
+        text = "PostgreSQL has crashed, and a subscription may have confirmed rows that only this node has"
+        return Decision(Action.START_PRIMARY, "subscribes", text, Proof.OWN_TERM)
     if not handover_blocker(o):
         return Decision(Action.OFFER, "stopped", "PostgreSQL on this node is down, and the standby has every commit")
     text = "the peer has not started a newer term" if rebooted else "this node still holds the term"

@@ -325,6 +325,11 @@ class Engine:
             self._durations.track("unhealthy", own and not snapshot.slow, now),
         )
 
+    def _orphaned_for(self, snapshot: Snapshot, now: float) -> float:
+        """Count on through every attempt to start."""
+        lasts = "orphaned" in self._durations.began and snapshot.postgres is not Postgres.PRIMARY
+        return self._durations.track("orphaned", snapshot.orphaned or lasts, now)
+
     def _observe(self, snapshot: Snapshot, now: float) -> Observation:
         durations = self._durations
         stopped = self.record.offered and snapshot.postgres is Postgres.STOPPED
@@ -370,4 +375,6 @@ class Engine:
             peer_hangs_for=snapshot.peer_hangs_for,
             lagging=snapshot.lagging,
             never_well=self._never_well,
+            orphaned=snapshot.orphaned,
+            orphaned_for=self._orphaned_for(snapshot, now),
         )

@@ -296,6 +296,7 @@ class Snapshot:
     disk_trouble: bool = False
     peer_hangs_for: float = 0.0
     lagging: bool = False
+    orphaned: bool = False
 
 
 @dataclass(frozen=True)
@@ -334,6 +335,8 @@ class Observation:
     :ivar peer_hangs_for: on a standby with sound disks: for how long the primary has neither sent WAL nor committed.
     :ivar lagging: on a primary: the peer streams so slowly that no commit completes. That counts as not streaming.
     :ivar never_well: it has not been healthy with a standby since its promotion, so the cause would follow a handover.
+    :ivar orphaned: the postmaster has died with a subscription, which may have confirmed rows that the peer lacks.
+    :ivar orphaned_for: for how long PostgreSQL has not run as the primary since then.
     """
 
     strict: bool
@@ -372,6 +375,8 @@ class Observation:
     peer_hangs_for: float = 0.0
     lagging: bool = False
     never_well: bool = False
+    orphaned: bool = False
+    orphaned_for: float = 0.0
     timing: Timing = field(default_factory=Timing)
 
     def is_sick(self, within: float = 0.0) -> bool:

@@ -94,6 +94,7 @@ class StateCollector:
             disk_trouble=not sound,
             peer_hangs_for=self.monitor.upstream.observe(local.received if able and not paused else None),
             lagging=local.lagging,
+            orphaned=local.orphaned,
         )
 
     def facts(self) -> dict[str, Any]:

@@ -45,6 +45,7 @@ class LocalState:
     ran_as_primary: bool = False
     stalled_for: float | None = None
     lagging: bool = False
+    orphaned: bool = False
 
 
 class Progress:

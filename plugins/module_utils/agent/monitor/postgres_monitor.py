@@ -23,7 +23,7 @@ from ...postgres.local.backlog import Backlog
 from ...postgres.local.link import QUERY_SECONDS, Connect
 from ...postgres.local.ping import StartupResponse, ping_socket
 from ...postgres.local.poll import Poller
-from ...postgres.local.processes import ExitWatcher, Postmaster, Processes
+from ...postgres.local.processes import SUBSCRIBES, ExitWatcher, Postmaster, Processes
 from ...postgres.local.sync_proof import SyncProofHolder
 from ...postgres.local.upstream_probe import PATIENCE_SECONDS, UpstreamWatch
 from ...postgres.local.write_probe import PROBE_QUERY, WriteProbe
@@ -170,6 +170,8 @@ class PostgresMonitor:
         except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
             message = str(getattr(error, "said", None) or error).strip()
             local, pause = LocalState(Postgres.UNKNOWN, healthy=False, problem=message), RETRY_SECONDS
+        if not (postmaster or local.clean) and SUBSCRIBES.exists():
+            local = replace(local, orphaned=True)
         if local.postgres is not Postgres.UNKNOWN or not postmaster:
             self._runs_as_primary = local.postgres is Postgres.PRIMARY
         self.disks = disk_probe.published()
@@ -208,7 +210,7 @@ class PostgresMonitor:
             left = LocalState(
                 Postgres.UNKNOWN, healthy=False, problem="the postmaster has exited, its children have not"
             )
-            self._ending_polls = self._ending_polls + 1 if self._latest[1] == left else 0
+            self._ending_polls = self._ending_polls + 1 if self._latest[1].problem == left.problem else 0
             return left, min(ENDING_SECONDS * (1 + self._ending_polls // 10), PERIOD_SECONDS)
         if self._stopped is not None and self._clock() - self._stopped[0] < CONTROL_DATA_SECONDS:
             return self._stopped[1], PERIOD_SECONDS

@@ -89,6 +89,8 @@ class Kind(enum.Enum):
     SLOT_DROPPED = ("critical", "The slot of a standby was dropped, before its WAL filled the primary's disk.")
     SETTINGS_REPAIRED = ("warning", "A replication setting was put right, or a standby restarted for higher limits.")
     SHUTDOWN_COMPLETED = ("warning", "A smart shutdown, which waits for every session, was turned into a fast one.")
+    SUBSCRIPTION_PROTECTED = ("info", "A subscription was given `synchronous_commit = on`.")
+    SUBSCRIPTION_DOUBTFUL = ("critical", "A subscription lacked that option at a promotion, and may have skipped rows.")
 
 
 @dataclass(frozen=True)

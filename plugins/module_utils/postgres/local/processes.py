@@ -23,6 +23,9 @@ from ..shutdown import Shutdown, has_shutdown_checkpoint, send_signal, text_of
 
 NAMES = frozenset({"postgres", "postmaster"})
 QUIT_SECONDS, KILL_SECONDS = 5.0, 10.0
+SUBSCRIBES = Path("/run/pgha-node/subscribes")
+"""Exists if the primary has an enabled subscription. Its worker outlives a killed postmaster, stops waiting for the
+standbys, and confirms to the publisher what only this node has (docs/adr/subscriptions.md)."""
 
 
 @dataclass(frozen=True)
@@ -155,6 +158,10 @@ class Processes:
         """Return that of a postmaster that has exited. Even an immediate shutdown removes the PID file first."""
         return self._pid_file()[0] == str(pid)
 
+    def has_pid_file(self) -> bool:
+        """Return whether a postmaster runs or has crashed."""
+        return self._pid_file()[0].isdigit()
+
     def has_single_user(self) -> bool:
         """Return whether a backend runs in single-user mode, which writes a negative PID."""
         first = self._pid_file()[0]
@@ -219,8 +226,10 @@ class Processes:
         return _within(KILL_SECONDS, lambda: not self.signal_all(signal.SIGKILL))
 
     def signal_all(self, number: signal.Signals) -> list[int]:
-        """Signal every process, and return them."""
-        for pid in (found := self.all()):
+        """Signal every process, and return them. The postmaster is last, so that no apply worker outlives it."""
+        found = self.all()
+        parents = {word for pid in found for word in self._read(pid, "stat").rpartition(")")[2].split()[1:2]}
+        for pid in sorted(found, key=lambda pid: str(pid) in parents):
             send_signal(pid, number)
         return found
 

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Lockout, Member
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator, requests
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
@@ -35,6 +35,7 @@ from module_utils.ocf.{module} import main
 sys.exit(main(sys.argv[1:]))
 """
 SUCCESS, ERROR, NOT_RUNNING, PROMOTED = 0, 1, 7, 8
+RECURRING = {"OCF_RESKEY_CRM_meta_interval": "10000"}
 
 
 @dataclass
@@ -106,7 +107,8 @@ def node(tmp_path):
         program.chmod(0o755)
     with local_postgres("max_connections = 10") as server:
         server.stop()
-        places = {name: str(tmp_path / name) for name in ("record_directory", "run_directory", "disk_hang_file")}
+        names = ("record_directory", "run_directory", "disk_hang_file", "subscribes_file")
+        places = {name: str(tmp_path / name) for name in names}
         settings = Settings("n1", str(server.bin), {"n1": "127.0.0.1", "n2": str(tmp_path)}, tolerance=1, **places)
         (tmp_path / "json").write_text(json.dumps(asdict(settings)))
         Store(settings).update(lambda record: election.forced(record, "n1", 0))
@@ -167,6 +169,29 @@ def test_a_primary_that_may_have_been_replaced_is_not_restarted_in_place(node, m
     meanwhile(node)
     node.must("monitor", NOT_RUNNING)
     assert not Processes(node.server.data).all()
+
+
+def crash_with_a_subscription(node):
+    Path(node.settings.subscribes_file).touch()
+    os.kill(postmaster := Processes(node.server.data).postmaster(), signal.SIGKILL)
+    wait_until(lambda: not Path(f"/proc/{postmaster}").exists(), 30, "the postmaster is gone")
+
+
+def test_a_crashed_subscriber_is_restarted_in_place_by_the_next_monitor(node):
+    node.must("start")
+    (node.work / "crm_resource").write_text(f'#!/bin/sh\necho "$@" >> {node.work}/reported\n')
+    with node.guard():
+        node.must("promote")
+        crash_with_a_subscription(node)
+        assert requests.ask(node.store.socket, requests.REFRESH, 30) == requests.OK
+        node.must("monitor", PROMOTED, **RECURRING)
+        assert node.server.sql("SELECT pg_is_in_recovery()") == "f"
+    assert "--fail" not in text_of(node.work / "reported")
+    crash_with_a_subscription(node)
+    node.must("monitor", NOT_RUNNING)
+    node.must("monitor", NOT_RUNNING, INVOCATION_ID="another Pacemaker", **RECURRING)
+    supersede(node)
+    node.must("monitor", NOT_RUNNING, **RECURRING)
 
 
 def test_a_backend_that_outlives_the_postmaster_is_killed(node):

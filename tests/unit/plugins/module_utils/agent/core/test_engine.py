@@ -355,3 +355,25 @@ def test_a_standby_that_crawls_is_dropped(pair):
 def test_a_crash_recovery_may_take_any_time_unless_its_disk_hangs(pair):
     assert not offers_within(pair, 60, Snapshot(Postgres.STARTING))
     assert offers_within(pair, 15, replace(STALLED, postgres=Postgres.STARTING, streaming=False))
+
+
+ORPHANED = Snapshot(Postgres.STOPPED, orphaned=True, witness=Witness.GONE)
+
+
+def test_a_crashed_subscriber_restarts_in_place_however_long_its_recovery_takes(pair):
+    assert not offers_within(pair, 7, replace(ORPHANED, postgres=Postgres.UNKNOWN, healthy=False))
+    assert pair.engines["n1"].decision.action is Action.STOP
+    assert not offers_within(pair, 1, ORPHANED)
+    assert pair.engines["n1"].decision.action is Action.START_PRIMARY
+    assert not offers_within(pair, 60, Snapshot(Postgres.STARTING))
+    assert not offers_within(pair, 3, ON_PRIMARY)
+    assert not offers_within(pair, 3, ORPHANED)
+    assert pair.disk["n2"].role is Role.STANDBY
+
+
+def test_a_crashed_subscriber_that_cannot_start_hands_over(pair):
+    for _attempt in range(7):
+        assert not offers_within(pair, 1, ORPHANED)
+        assert not offers_within(pair, 1, Snapshot(Postgres.STARTING))
+    offers_within(pair, 3, ORPHANED)
+    assert pair.disk["n2"].role is Role.PRIMARY
