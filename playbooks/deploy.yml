@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Creates, completes or changes the cluster that the inventory describes. A second run changes nothing, and an interrupted
-# run can be repeated. Existing data is moved aside, and only a later clone deletes that copy. A change that makes the cluster
+# run can be repeated. Existing data is moved aside, and only the operator deletes that copy. A change that makes the cluster
 # manager restart PostgreSQL, or another service on the cluster's disk, is refused without pgha_accept=restart.
 #
 # It runs only the phases whose variables or files have changed since the last deploy; pgha_thorough=true runs all.

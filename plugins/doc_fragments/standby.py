@@ -105,7 +105,9 @@ options:
     default: false
   keep:
     description:
-      - How many moved-aside directories to keep, at least one. Older ones are removed after a verified clone.
+      - How many moved-aside directories, and how many with diverged WAL, to keep. Older ones are removed after a
+        verified clone or a rewind.
+      - V(0) keeps all of them.
     type: int
-    default: 1
+    default: 0
 """

@@ -26,7 +26,7 @@ from ..common.errors import PghaError
 from ..common.files import file_lock
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
-from ..postgres.disk_space import spare_bytes
+from ..postgres.disk_space import room_advice, spare_bytes
 from ..postgres.gateway import Session
 from ..postgres.local.processes import Processes
 from ..postgres.rebuild.clone import links
@@ -72,7 +72,7 @@ def refuse_without_space(backup: BackupSet, place: Path, elsewhere: Mapping[Path
             raise PghaError(
                 f"Not enough disk space in {directory}: {backup.label} needs {needed // 2**20} MB there, and "
                 f"{spare // 2**20} MB can be spared. The live data is unchanged.",
-                next_step="remove the *.pgha-old-* directories that you no longer need, or enlarge the disk",
+                next_step=room_advice(sorted([*directory.glob("*pgha-old-*"), *directory.parent.glob("*.pgha-old-*")])),
             )
 
 

@@ -8,9 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import json
-import shutil
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -124,8 +122,8 @@ class Member:
         self.bootstrap.unlink(missing_ok=True)
         systemd.apply_steps(self.runner, self.unit, ["daemon-reload", "stop"])
         if data.exists():
-            with contextlib.suppress(FileNotFoundError):
-                shutil.rmtree(previous)
+            if previous.exists():
+                previous.rename(f"{previous}-{previous.stat().st_ctime_ns}")
             data.rename(previous)
         if plan.holders:
             self._until(lambda: self._enter(plan), f"etcd has accepted {self.name} as a member")

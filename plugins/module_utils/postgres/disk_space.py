@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import shlex
 import shutil
 from collections.abc import Iterable
 from pathlib import Path
@@ -35,6 +36,24 @@ def data_places(data_directory: Path) -> list[Path]:
     with contextlib.suppress(OSError):
         places += sorted((data_directory / "pg_tblspc").iterdir())
     return places
+
+
+def kept_data(data_directory: Path) -> list[Path]:
+    """Return what clones, rewinds and restores have kept, the oldest first. Only the operator deletes it (S4)."""
+    parent, name = data_directory.parent, data_directory.name
+    kept = [path for kind in ("old", "diverged") for path in parent.glob(f"{name}.pgha-{kind}-*")]
+    kept += [path for place in data_places(data_directory)[1:] for path in place.resolve().glob("pgha-old-*")]
+    return sorted(kept, key=lambda path: (path.name.rpartition("pgha-")[2].partition("-")[2], path))
+
+
+def room_advice(kept: Iterable[Path]) -> str:
+    """Return how to make room for a copy."""
+    if not (names := shlex.join(map(str, kept))):
+        return "free some space, or enlarge the disk"
+    return (
+        f"enlarge the disk, or delete what you no longer need of the kept data, the oldest first: {names}. "
+        "It may be the only copy of some rows, and du -sh shows its size"
+    )
 
 
 def mounts_of(directories: Iterable[Path]) -> dict[Path, Path]:

@@ -18,6 +18,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import parse
+from .disk_space import kept_data
 from .local.processes import Processes
 from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, State
 from .rebuild.plan import Target
@@ -251,4 +252,5 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
         obstacle=obstacle(data_directory),
         free_bytes=usage.f_bavail * usage.f_frsize if usage else None,
         programs=major_version(bin_directory, runner),
+        kept=tuple(kept_data(data_directory)),
     )

@@ -26,7 +26,7 @@ from ..common.runner import Completed, run
 from ..postgres import pgdata
 from ..postgres.model import Lsn
 from ..postgres.rebuild.clone import links, locked, seal, utc_stamp
-from ..postgres.rebuild.pgdata_swap import drop_older, put_in_place, relink
+from ..postgres.rebuild.pgdata_swap import put_in_place, relink
 from ..postgres.wal.wal_files import start_of
 from ..runtime.progress import ProgressFile
 from .config import SiteConfig
@@ -115,5 +115,5 @@ class Repository(PgBackRest):
                 )
             origin = {"stamp": utc_stamp(), "source": self.stanza, "system_identifier": catalog.system_identifier}
             label = "the backup of an interrupted run" if target.unfinished else self._restore(origin, log)
-            drop_older(data, 1, [put_in_place(data)])
+            put_in_place(data)
         return f"restored {label}"

@@ -1,10 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# S4: pg_rewind would delete the moved-aside copy of a tablespace.
+- name: Install the programs that Patroni runs
+  pgha.cluster.place:
+    programs: "{{ {__patroni_rewind: 'postgres.rebuild.tablespace_isolation'} }}"
+    files: "{{ lookup('ansible.builtin.template', 'programs.yml.j2') | from_yaml }}"
+
 - name: Write the configuration and the certificate of Patroni
   pgha.cluster.place:
     files:
-      - {path: /etc/pgha, state: directory, mode: "0755"}
-      - {path: "{{ __patroni_tls }}", state: directory, mode: "0755"}
       - {path: "{{ __patroni_tls }}/ca.crt", mode: "0644", content: "{{ patroni_tls_ca_certificate }}"}
       - {path: "{{ __patroni_state | dirname }}", state: directory, mode: "0755"}
       - {path: "{{ __patroni_state }}", state: directory, owner: postgres, group: postgres, mode: "0700"}

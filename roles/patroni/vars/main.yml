@@ -4,6 +4,10 @@ __patroni_config: /etc/patroni/config.yml
 __patroni_tls: /etc/pgha/patroni
 # Patroni rewrites the postgresql.conf here. The status takes settings below /var/lib/pgha for the cluster's own.
 __patroni_state: /var/lib/pgha/patroni
+# Patroni finds PostgreSQL's programs here, because that of Debian 12 cannot be given another pg_rewind by name.
+__patroni_bin: "{{ __patroni_tls }}/bin"
+__patroni_programs: [initdb, pg_basebackup, pg_controldata, pg_ctl, pg_isready, pg_rewind, pg_waldump, postgres]
+__patroni_rewind: /usr/local/sbin/pgha-rewind
 __patroni_verified: "{{ __patroni_state }}/verified"
 __patroni_drop_in: /etc/systemd/system/patroni.service.d/pgha.conf
 # The same on all members, because the ACL of an existing znode would not list a new one.

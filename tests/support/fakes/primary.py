@@ -86,7 +86,7 @@ def arguments(tmp_path: Path) -> dict[str, Any]:
         "user": "pgha_replication", "password": None, "catalog_user": "", "expected_system_identifier": "",
         "slot": "pgha_n2", "sslmode": "verify-ca", "sslrootcert": None, "checkpoint": "fast", "max_rate": 0,
         "tablespace_mapping": {}, "timeout": 60, "force": False, "connection_elsewhere": False,
-        "replace_foreign": False, "keep": 1, "rewind": False, "config_file": None,
+        "replace_foreign": False, "keep": 0, "rewind": False, "config_file": None,
     }  # fmt: skip
 
 

@@ -9,14 +9,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import logging
-import sys
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
 from ...postgres import gateway
-from ...postgres.disk_space import spare_bytes
+from ...postgres.disk_space import room_advice, spare_bytes
 from ...postgres.rebuild import standby
 from ...postgres.rebuild.plan import Decision, Source, Target
 from ...postgres.rebuild.rewind import InaccessibleFileError
@@ -32,7 +31,7 @@ class NeedsOperatorError(PghaError):
 def _job(given: Mapping[str, Any]) -> standby.Job:
     defaults = {name: option.get("default") for name, option in standby.ARGUMENTS.items()}
     # No earlier copy is deleted: it may be the last trace of commits whose loss was accepted.
-    arguments = {**defaults, "config_file": None, **given, "rewind": True, "keep": sys.maxsize}
+    arguments = {**defaults, "config_file": None, **given, "rewind": True, "keep": 0}
     data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
     return standby.Job(arguments, data, binaries, LOG.warning, archive=archive_of(given.get("wal_of", "")))
 
@@ -73,8 +72,7 @@ def check(given: Mapping[str, Any]) -> str:
     copies = step.decision in (Decision.REWIND, Decision.CLONE)
     if copies and (missing := _needed_bytes(job, step.decision, source, target) - spare_bytes(job.data.parent)) > 0:
         raise NeedsOperatorError(
-            f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; remove the copies "
-            f"{job.data.name}.pgha-diverged-* and {job.data.name}.pgha-old-* that you no longer need"
+            f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; {room_advice(target.kept)}"
         )
     if step.decision is Decision.REWIND and target.control:
         _refuse_low_wal_space(job, target.control.segment_bytes)

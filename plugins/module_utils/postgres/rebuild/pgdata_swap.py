@@ -177,7 +177,7 @@ def mark_standby(data_directory: Path) -> None:
 
 
 def drop_older(data_directory: Path, keep: int, spared: Collection[str] = ()) -> list[str]:
-    """Remove all but the newest ``keep`` moved-aside directories. Call only once a verified clone is in place (S4).
+    """Remove all but the newest ``keep`` moved-aside directories, for an operator who has set that limit (S4).
 
     :param spared: the directories moved aside by this run. Their names may sort as older if the clock is wrong.
     """

@@ -16,8 +16,10 @@ from __future__ import annotations
 
 import enum
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from ...common.errors import PghaError
+from ..disk_space import room_advice
 from ..model import HALF_REWOUND, Backup, Control, History, Lsn, Position, State
 
 # States of a primary that did not shut down cleanly.
@@ -58,6 +60,7 @@ class Target:
     :ivar unfinished: it is a clone whose run was interrupted after the swap.
     :ivar obstacle: why it cannot be replaced; empty if it can.
     :ivar free_bytes: free space in its parent directory.
+    :ivar kept: what earlier runs have kept.
     :ivar programs: the major version of the local binaries.
     """
 
@@ -76,6 +79,7 @@ class Target:
     unfinished: bool = False
     obstacle: str = ""
     free_bytes: int | None = None
+    kept: tuple[Path, ...] = ()
     programs: int | None = None
 
 
@@ -197,8 +201,7 @@ def _refuse_low_space(target: Target, source: Source) -> None:
         raise PghaError(
             f"Not enough disk space for the clone: it needs {needed} bytes, {free} are free.",
             expected="space for a second copy, because the old data directory is kept during the clone",
-            next_step="remove the *.pgha-old-<time> directories that earlier clones left next to the data directory, "
-            "or move the old data directory to another disk",
+            next_step=room_advice(target.kept),
         )
 
 

@@ -79,7 +79,7 @@ class Rewinder:
     :ivar login: connection parameters of a role that can read server files (PostgreSQL documentation, "pg_rewind").
     :ivar config_file: postgresql.conf, if it is outside the data directory.
     :ivar timeout: seconds for each tool.
-    :ivar keep: how many directories of diverged WAL to keep; at least one is.
+    :ivar keep: how many directories of diverged WAL to keep; 0 for all.
     :ivar archive: has the WAL that both servers have removed; None without backups.
     """
 
@@ -202,7 +202,7 @@ class Rewinder:
     def keep_diverged(self, control: Control, divergence: Position, stamp: str) -> Path:
         """Copy the WAL of the changes about to be undone to a directory next to the data directory.
 
-        An earlier copy may be the last trace of commits whose loss was accepted, so it is removed only afterwards.
+        An earlier copy may be the last trace of commits whose loss was accepted, so only the operator removes it (S4).
         """
         kept = pgdata.beside(self.data, f"diverged-{stamp}")
         kept.mkdir(mode=0o700)
@@ -216,7 +216,7 @@ class Rewinder:
             raise
         sync(kept)
         earlier = sorted(set(self.data.parent.glob(f"{self.data.name}.pgha-diverged-*")) - {kept})
-        for directory in earlier[: max(len(earlier) + 1 - max(self.keep, 1), 0)]:
+        for directory in earlier[: max(len(earlier) + 1 - self.keep, 0)] if self.keep > 0 else ():
             shutil.rmtree(directory)
         return kept
 

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import os
 import re
@@ -23,6 +24,7 @@ from ...runtime import detached
 from ...runtime.progress import last_line
 from .. import gateway, pgdata
 from ..config import auto_conf
+from ..disk_space import kept_data, room_advice
 from ..model import Control, Position, State
 from ..wal import wal_directory, wal_supply
 from ..wal.wal_supply import WalArchive
@@ -63,7 +65,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "force": {"type": "bool", "default": False},
     "connection_elsewhere": {"type": "bool", "default": False},
     "replace_foreign": {"type": "bool", "default": False},
-    "keep": {"type": "int", "default": 1},
+    "keep": {"type": "int", "default": 0},
 }
 """The options of pg_basebackup and pg_standby, documented in the fragment C(standby)."""
 
@@ -305,6 +307,15 @@ class Job:
 
     def converge(self) -> dict[str, Any]:
         """Apply and plan again until nothing is left to do."""
+        try:
+            return self._converge()
+        except (PghaError, OSError) as failed:
+            if os.strerror(errno.ENOSPC) not in (said := one_line(failed)):
+                raise
+            # The automatic rejoin shows only the message.
+            raise PghaError(f"A disk is full: {room_advice(kept_data(self.data))}.", said=said) from failed
+
+    def _converge(self) -> dict[str, Any]:
         began = time.monotonic()
         with locked(self.data) as progress:
             tablespace_isolation.undo(self.data)
@@ -329,7 +340,7 @@ class Job:
             )
         pgdata.beside(self.data, "rewind.json").unlink(missing_ok=True)
         if done & {Decision.CLONE, Decision.FINISH}:
-            result["dropped"] = drop_older(self.data, max(self.given["keep"], 1), aside)
+            result["dropped"] = drop_older(self.data, keep, aside) if (keep := self.given["keep"]) > 0 else []
         return result | {"seconds": round(time.monotonic() - began, 1)}
 
 

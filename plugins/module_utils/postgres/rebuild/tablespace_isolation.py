@@ -14,7 +14,10 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-from collections.abc import Iterator
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ...common.errors import PghaError
@@ -63,3 +66,15 @@ def isolated(data: Path) -> Iterator[None]:
             relink(link, private)
             _move_live_data(data, private.parent, private)
         yield
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Be ``pgha-rewind DATA_DIRECTORY PG_REWIND [ARGUMENT...]``, through which Patroni runs pg_rewind."""
+    data, *call = arguments
+    if "--help" in call:
+        # Patroni asks that while PostgreSQL runs.
+        return subprocess.run(call, check=False).returncode
+    signal.signal(signal.SIGTERM, lambda *_frame: sys.exit(1))
+    undo(Path(data))
+    with isolated(Path(data)):
+        return subprocess.run(call, check=False).returncode

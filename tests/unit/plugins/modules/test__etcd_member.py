@@ -58,6 +58,7 @@ def test_a_joining_host_removes_only_what_belongs_to_no_other_host():
 
 def test_a_new_member_starts_without_its_previous_data(tmp_path):
     (tmp_path / "data/member/wal").mkdir(parents=True)
+    (tmp_path / "data.previous/earlier").mkdir(parents=True)
     steps = []
 
     def systemctl(argv, **_options):
@@ -71,6 +72,7 @@ def test_a_new_member_starts_without_its_previous_data(tmp_path):
         member.join(membership.Plan("token", ()))
     assert (steps[1], steps[-1]) == (("stop", True, False), ("start", False, True))
     assert (tmp_path / "data.previous/member/wal").is_dir()
+    assert len(list(tmp_path.glob("data.previous-*/earlier"))) == 1
     # Interrupted before etcd has run, it is still no holder.
     assert member.token() == ""
 

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import sys
 from types import SimpleNamespace
 
 import pytest
@@ -92,6 +91,6 @@ def test_an_unreadable_ledger_leaves_the_node_to_the_operator_and_says_so(tmp_pa
 
 
 def test_no_earlier_copy_is_deleted_whatever_the_playbooks_keep(monkeypatch, tmp_path):
-    monkeypatch.setattr(standby.Job, "converge", lambda job: {"moved_aside": job.given["keep"]})
+    monkeypatch.setattr(standby.Job, "converge", lambda job: {"moved_aside": f"keep={job.given['keep']}"})
     done = data.converge({"data_directory": str(tmp_path), "bin_directory": str(tmp_path), "keep": 1})
-    assert done.endswith(str(sys.maxsize))
+    assert done.endswith("keep=0")

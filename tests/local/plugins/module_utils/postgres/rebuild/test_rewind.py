@@ -122,7 +122,7 @@ def _rewinder(tmp_path: Path, tools: Tools, wal: bytes) -> Rewinder:
     (binaries / "pg_controldata").touch()
     script(binaries, 0)
     login = {"host": "10.0.1.100", "user": "pgha_rewind", "password": "s3cret"}
-    return Rewinder(data, binaries, login, "/etc/postgresql/15/main/postgresql.conf", 60, 1, tools)
+    return Rewinder(data, binaries, login, "/etc/postgresql/15/main/postgresql.conf", 60, 0, tools)
 
 
 def script(
@@ -223,7 +223,7 @@ def test_the_diverged_wal_is_kept(rewinder: Rewinder, primary: dict[str, Any]) -
     kept = Path(rewind(rewinder)["diverged_wal"])
     assert primary["checkpoints"] == 1
     assert sorted(one.name for one in kept.iterdir()) == ["000000010000000000000003", "000000010000000000000004"]
-    assert not older.exists()
+    assert older.exists()
 
 
 def test_a_rewind_leaves_a_standby_and_no_journal(rewinder: Rewinder, primary: dict[str, Any]) -> None:

@@ -2,11 +2,18 @@
 """The real pg_rewind, with other things than the live data in a tablespace's directory."""
 
 import contextlib
+import subprocess
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.disk_space import kept_data
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata import beside
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import pgdata_swap, tablespace_isolation
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import (
+    pgdata_swap,
+    standby,
+    tablespace_isolation,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import links
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
@@ -81,6 +88,48 @@ def test_a_rewind_neither_deletes_nor_copies_a_moved_aside_tablespace(pair, monk
     assert list(links(old.data).values()) == [tablespace(old)]
     assert pgdata_swap.drop_older(new.data, 0) == [moved]
     assert names(tablespace(new)) == before[:1]
+
+
+def test_only_the_operator_deletes_what_rebuilds_have_kept(pair, monkeypatch):
+    old, new = pair
+    earlier = beside(old.data, "diverged-20250101T000000Z")
+    old.must("/bin/mkdir", earlier)
+    moved = []
+    for stamp in "12":
+        monkeypatch.setattr(standby, "utc_stamp", lambda stamp=stamp: stamp)
+        moved.append(converge(new, old, force=True)["moved_aside"])
+    fail_over(old, new)
+    assert str(earlier) != converge(old, new)["diverged_wal"] and earlier.exists()
+    kept = kept_data(new.data)
+    assert [str(path) for path in kept if path.parent == new.directory] == moved
+    assert len([path for path in kept if path.parent == tablespace(new)]) == 2
+
+
+def test_a_full_disk_names_the_kept_data(pair):
+    old, new = pair
+    moved = converge(new, old, force=True)["moved_aside"]
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", tablespace(new)], check=False).returncode:
+        pytest.skip("NOT RUN: needs to mount a file system")
+    try:
+        with pytest.raises(PghaError, match=f"A disk is full.*{moved}"):
+            converge(new, old, force=True)
+    finally:
+        subprocess.run(["umount", "--lazy", tablespace(new)], check=True)
+
+
+def test_the_rewind_of_patroni_leaves_a_moved_aside_tablespace(pair):
+    old, new = pair
+    old.must("/bin/mkdir", "-p", kept := tablespace(old) / "pgha-old-1" / pgdata_swap.KEPT)
+    old.must("/bin/touch", kept / "rows")
+    fail_over(old, new)
+    new.sql("UPDATE far SET n = 1", "CHECKPOINT")
+    source = f"--source-server=host={new.directory} port={new.port} user=postgres"
+    call = [str(old.data), str(old.bin / "pg_rewind"), "-D", str(old.data), source]
+    assert as_owner(tablespace_isolation.main, call) == 0
+    assert names(kept) == ["rows"] and list(links(old.data).values()) == [tablespace(old)]
+    as_owner(pgdata_swap.mark_standby, old.data)
+    busy.stream(old, new)
+    assert old.sql(TOTAL) == "1000"
 
 
 def kill_a_rewind(data):
