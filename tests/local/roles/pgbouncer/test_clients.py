@@ -157,9 +157,14 @@ def test_a_cluster_in_transaction_mode_keeps_it_and_returns_no_result_of_another
 
 
 def test_the_settings_of_the_manual_avoid_prepared_statements(proxies):
+    rows = re.findall(
+        r"(?m)^\| (psycopg|asyncpg|JDBC)[ 3]*\| `(.*?)`", (PROJECT / "docs/guides/drivers.md").read_text()
+    )
+    settings = {driver: text if driver == "JDBC" else eval(f"dict({text})") for driver, text in rows}
+
     async def with_asyncpg():
         place = {"host": CLIENT, "port": PORTS["pgbouncer"], "database": "shop", "user": "app", "password": PASSWORD}
-        connection = await asyncpg.connect(**place, statement_cache_size=0)
+        connection = await asyncpg.connect(**place, **settings["asyncpg"])
         for value in range(drivers.ROUNDS):
             async with connection.transaction():
                 assert await connection.fetchval("SELECT $1::int", value) == value
@@ -167,7 +172,7 @@ def test_the_settings_of_the_manual_avoid_prepared_statements(proxies):
 
     assert "pool_mode = transaction" in (proxies.directory / "pgha-pgbouncer/pgbouncer.ini").read_text()
     asyncio.run(with_asyncpg())
-    with proxies.connect(PORTS["pgbouncer"], prepare_threshold=None, autocommit=True) as session:
+    with proxies.connect(PORTS["pgbouncer"], autocommit=True, **settings["psycopg"]) as session:
         assert [session.execute("SELECT %s::int", [7]).fetchone() for _round in range(drivers.ROUNDS)][-1] == (7,)
-    url = f"jdbc:postgresql://{CLIENT}:{PORTS['pgbouncer']}/shop?prepareThreshold=0"
+    url = f"jdbc:postgresql://{CLIENT}:{PORTS['pgbouncer']}/shop?{settings['JDBC']}"
     assert drivers.with_jdbc_url(url, {"PGUSER": "app", "PGPASSWORD": PASSWORD}, STATEMENTS) == drivers.EXPECTED
