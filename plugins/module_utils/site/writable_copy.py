@@ -69,7 +69,7 @@ def _rewinder(config: SiteConfig, host: str) -> Rewinder:
     """It drops none of the diverged WAL that earlier rewinds have kept."""
     peer, conf = config.peer, str(config.file("postgresql.conf"))
     reader = {**peer.login(host), "user": peer.catalog_user or peer.user}
-    return Rewinder(config.data, config.binaries, reader, conf, LONG_SECONDS, keep=2**31)
+    return Rewinder(config.data, config.binaries, reader, conf, LONG_SECONDS, keep=0)
 
 
 def no_way_back(config: SiteConfig, host: str) -> str:

@@ -20,7 +20,7 @@ from ...model.codes import Code
 from ...model.vitals import Vitals
 from ...postgres import server_log
 from ...postgres.config import packages
-from ...postgres.disk_space import data_places
+from ...postgres.disk_space import kept_data
 from ...postgres.gateway import SUPERUSER, Session
 from ...postgres.rebuild import file_access
 from ..config import NodeConfig
@@ -50,8 +50,7 @@ def observed() -> Vitals:
 
 
 def _kept_bytes(data: Path) -> dict[str, int]:
-    kept = [path for kind in ("old", "diverged") for path in data.parent.glob(f"{data.name}.pgha-{kind}-*")]
-    kept += [path for place in data_places(data)[1:] for path in place.resolve().glob("pgha-old-*")]
+    kept = kept_data(data)
     with contextlib.suppress(PghaError):
         lines = run(["du", "-sB1", *map(str, kept)], timeout=5).stdout.splitlines() if kept else []
         return {path: int(size) for size, path in (line.split("\t", 1) for line in lines)}
