@@ -191,7 +191,7 @@ def test_a_failed_file_operation_is_reported(
         raise OSError(28, "No space left on device")
 
     monkeypatch.setattr(standby, "put_in_place", full)
-    with pytest.raises(PghaError, match="A file operation failed") as failure:
+    with pytest.raises(PghaError, match="A disk is full") as failure:
         work(given)
     assert "No space left" in str(failure.value.said)
     assert primary.slot_ready
