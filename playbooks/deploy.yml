@@ -12,6 +12,8 @@
 
 - name: Inspect the hosts
   ansible.builtin.import_playbook: private/_inspect.yml
+  vars:
+    __pgha_is_deploy: true
 
 - name: Set up the hosts
   ansible.builtin.import_playbook: set_up.yml
