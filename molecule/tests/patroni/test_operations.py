@@ -99,7 +99,7 @@ def test_a_standby_is_cloned_and_its_old_data_is_kept(clients):
     standby = clients.other(clients.primary())
     result = clients.playbooks.must("rebuild_standby", pgha_target=standby.name, pgha_rebuild="clone")
     assert "; redundant" in result.output, result.output[-3000:]
-    standby.must(f"test -f {data_directory(standby)}.pgha-old-*/global/pg_control")
+    standby.must(f"ls {data_directory(standby)}.pgha-old-*/global/pg_control")
     assert clients.must_sql(clients.primary(), SLOTS) == standby.name
 
 
