@@ -7,6 +7,7 @@ import datetime
 import re
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
@@ -16,6 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 EXAMPLE = Example("pacemaker", "jdeleted", "10.212", "trixie", ("pgha_backup: {hosts: {vote1: }}",))
 STAGING = Example("cloud", "jstaging", "10.213", "trixie")
+UNTIDY = True
 INVOICES = """
 SET ROLE shop; CREATE TYPE currency AS ENUM ('EUR');
 CREATE TABLE invoices (LIKE orders INCLUDING ALL, unit currency DEFAULT 'EUR') PARTITION BY RANGE (region);
@@ -26,6 +28,11 @@ INSERT INTO invoices (region, details) SELECT region, details FROM orders;
 ROWS = "SELECT count(*), md5(string_agg(i::text, '' ORDER BY id)) FROM invoices AS i"
 LEFTOVERS = "find /var/lib/postgresql -maxdepth 2 -name '*.pgha-verify'"
 TABLE = {"pgha_recover_database": "shop", "pgha_recover_tables": "invoices"}
+FOREIGN_OPTIONS = "[global]\nrepo1-retention-full-type=time\nrepo1-retention-archive=1\nrepo2-path=/nowhere\n"
+CARELESS = """
+DROP TABLE "order", vouchers, entries_2017 CASCADE; DELETE FROM "user" WHERE id > 5;
+DELETE FROM tags WHERE keep IS NULL;
+"""
 
 
 def now():
@@ -35,6 +42,14 @@ def now():
 def trust(cluster, authority):
     for server in cluster.servers():
         assert server.ssh(f"cat >{s3.CA_FILE}", stdin=authority).rc == 0
+
+
+def put_back(server, output):
+    """Run the script as the runbook says, and return what it has printed."""
+    script = re.search(r"read (\S+) on this node", " ".join(output.split()))[1]
+    done = server.ssh(f"cd / && runuser -u postgres -- psql -X -f {script}")
+    assert done.rc == 0, done.stderr
+    return done.stdout + done.stderr
 
 
 def codes(server):
@@ -68,6 +83,8 @@ def test_deploy(cluster, application, bucket):
 def test_a_dropped_table_is_found_after_a_failover(cluster, application, mistake):
     since = now()
     application.ask(INVOICES)
+    for server in (*cluster.servers(), cluster.lab["vote1"]):
+        assert server.ssh("cat >/etc/pgbackrest/pgbackrest.conf", stdin=FOREIGN_OPTIONS).rc == 0
     cluster.playbooks.must("backup", pgha_repository="first")
     wait_until(
         lambda: "invoices" in cluster.other(cluster.primary()).must("cat /var/lib/pgha-backup/*/relations.json"),
@@ -90,11 +107,31 @@ def test_it_comes_back_without_an_outage_although_the_playbook_is_killed(cluster
     with application.step("recover_data") as run:
         with cluster.playbooks.running("recover_data", **options):
             wait_until(lambda: run.primary.must(LEFTOVERS), 180, "the job runs")
-        assert "job of an interrupted run" in cluster.playbooks.must("recover_data", **options).output
+        output = cluster.playbooks.must("recover_data", **options).output
+        assert "job of an interrupted run" in output
+        assert "ERROR" not in put_back(run.primary, output)
         run.must_stay(1)
     for server in cluster.servers():
         assert cluster.must_sql(server, ROWS, "shop_recovered") == mistake["rows"]
         assert not server.must(LEFTOVERS)
+    assert application.ask(ROWS) == mistake["rows"]
+
+
+def test_the_untidy_database_is_recovered_and_its_tables_are_put_back(cluster, application):
+    primary, options = cluster.primary(), {"pgha_recover_database": legacy.LEGACY, "pgha_restore_to": now()}
+    application.ask_legacy(CARELESS)
+    output = " ".join(cluster.playbooks.must("recover_data", **options).output.split())
+    assert "FAILED: the foreign key holder of public.vouchers" in output, output[-3000:]
+    assert legacy.answers(lambda sql: cluster.must_sql(primary, sql, "legacy_recovered")) == application.answers
+    login = f"PGPASSWORD={cluster.password} psql -h {primary.address} -U shop -c SELECT legacy_recovered"
+    assert "too many connections" in primary.ssh("sh", stdin=login).stderr
+    application.must_have_status_ok()
+    primary.must("cd / && runuser -u postgres -- dropdb legacy_recovered")
+
+    tables = "user,order,vouchers,entries,tags"
+    put_back(primary, cluster.playbooks.must("recover_data", **options, pgha_recover_tables=tables).output)
+    cluster.wait_replayed(primary, cluster.other(primary))
+    application.must_answer_as_before()
 
 
 def test_the_repository_host_is_lost_and_returns(cluster, application, mistake):
@@ -124,9 +161,11 @@ def test_a_new_cluster_starts_as_a_copy(cluster, bucket, application, mistake):
         )
         output = staging.playbooks.must("deploy").output
         assert source["pgbackrest"]["repo1-cipher-pass"] not in output
+        assert "these foreign servers are CLOSED" in " ".join(output.split())
         assert (staging.status()["state"], staging.playbooks.must("deploy").changed) == ("ok", {})
         staging.playbooks.must("switchover")
         assert staging.must_sql(staging.primary(), ROWS, "shop") == mistake["rows"]
+        application.must_answer_as_before(staging)
         staging.playbooks.must("verify_backup")
     application.must_have_status_ok()
 
@@ -139,4 +178,5 @@ def test_the_cluster_is_restored_from_the_survivor(cluster, application, mistake
     cluster.recover()
     wait_until(lambda: "error" not in codes(cluster.primary()), 300, "the repository host is back")
     cluster.playbooks.must("backup")
+    application.must_answer_as_before()
     application.must_have_status_ok()

@@ -4,21 +4,19 @@
 """Reduces a database of a private copy to what is to be delivered, so that a plain pg_dump of it is complete.
 
 Only relations are dropped. Functions, types and extensions stay, because no catalog records what a function calls.
+Those that depend on a dropped relation go with it, and are listed.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Collection, Iterator, Sequence
-from typing import Any
+from collections.abc import Collection, Sequence
 
-from ..postgres.gateway import Session
 from . import selection
+from .database import Database
 from .pgbackrest import Progress
-from .scratch import LONG_SECONDS, roll_back_prepared
-from .selection import Dependency
+from .selection import Choice, Dependency, said
 
 RELATIONS = """
 SELECT c.oid, nspname, relname, c.oid::regclass::text, (pg_identify_object('pg_class'::regclass, c.oid, 0)).type
@@ -27,7 +25,7 @@ WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't' AND c.
     SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid
     AND (deptype = 'e' OR deptype = 'i' AND relkind = 'S'))
 """
-SCHEMAS = "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_|^information_schema$'"
+SCHEMAS = "SELECT nspname, oid FROM pg_namespace WHERE nspname !~ '^pg_|^information_schema$'"
 DEPENDENCIES = """
 SELECT classid::regclass::text, objid, refclassid::regclass::text, refobjid,
     deptype IN ('a', 'i') OR classid = 'pg_constraint'::regclass AND refobjid IN (conrelid, contypid), false
@@ -44,6 +42,13 @@ WHERE classid = 'pg_class'::regclass AND deptype = 'a'
 FOREIGN_KEYS = """
 SELECT conrelid, format('%I of %s', conname, conrelid::regclass) FROM pg_constraint
 WHERE contype = 'f' AND conparentid = 0
+"""
+OTHER_OBJECTS = """
+SELECT format('the %s %s', type, identity) FROM (
+    SELECT tableoid, oid FROM pg_proc UNION ALL SELECT tableoid, oid FROM pg_type WHERE typtype IN ('d', 'r')
+    UNION ALL SELECT tableoid, oid FROM pg_operator UNION ALL SELECT tableoid, oid FROM pg_cast
+    UNION ALL SELECT tableoid, oid FROM pg_event_trigger) AS own (catalog, id), pg_identify_object(catalog, id, 0)
+WHERE id >= 16384
 """
 OID_COLUMNS = """
 WITH RECURSIVE kinds (type, listed) AS (
@@ -64,55 +69,49 @@ SUBSCRIPTIONS = (
 )
 
 
-def _said(what: str, names: Collection[str]) -> list[str]:
-    more = f", and {len(names) - selection.MOST_SHOWN} more" * (len(names) > selection.MOST_SHOWN)
-    return [f"{what}: {', '.join(sorted(names)[: selection.MOST_SHOWN])}{more}."] if names else []
-
-
 class Pruning:
     """One database of the copy.
 
     :param where: the moment of the copy, for messages.
     """
 
-    def __init__(self, session: Session, where: str, progress: Progress) -> None:
-        self._session, self._where, self._progress = session, where, progress
+    def __init__(self, copy: Database, where: str, progress: Progress) -> None:
+        self._copy, self._ask, self._where, self._progress = copy, copy.rows, where, progress
 
-    def _ask(self, statement: str, *values: object) -> list[Any]:
-        if not values:
-            return self._session.run(statement, seconds=LONG_SECONDS)
-        return self._session.ask(statement, values, seconds=LONG_SECONDS)
-
-    @contextlib.contextmanager
-    def _without_event_triggers(self) -> Iterator[None]:
-        states = self._ask("SELECT evtenabled, oid FROM pg_event_trigger")
-        self._ask("UPDATE pg_event_trigger SET evtenabled = 'D'")
-        yield
-        for state in states:
-            self._ask("UPDATE pg_event_trigger SET evtenabled = %s WHERE oid = %s", *state)
-
-    def _keep_only(self, tables: Sequence[str], schemas: Sequence[str]) -> list[str]:
-        relations = self._ask(RELATIONS)
-        oids: dict[selection.Name, int] = {(schema, name): oid for oid, schema, name, *_more in relations}
-        chosen = {oids[selection.resolve(typed, oids, "table", self._where)] for typed in tables}
+    def choose(self, tables: Sequence[str], schemas: Sequence[str]) -> Choice:
+        """Return what these names mean."""
+        shown = self._copy.shown
+        oids: dict[selection.Name, int] = {
+            (shown(schema), shown(name)): oid for oid, schema, name, *_more in self._ask(RELATIONS)
+        }
+        spaces: dict[selection.Name, int] = {(shown(name),): oid for name, oid in self._ask(SCHEMAS)}
+        chosen = {("pg_class", oids[selection.resolve(typed, oids, "table", self._where)]) for typed in tables}
         for typed in schemas:
-            (schema,) = selection.resolve(typed, self._ask(SCHEMAS), "schema", self._where)
-            chosen |= {oid for name, oid in oids.items() if name[0] == schema}
+            schema = selection.resolve(typed, spaces, "schema", self._where)
+            chosen |= {
+                ("pg_namespace", spaces[schema]),
+                *(("pg_class", oid) for name, oid in oids.items() if name[:1] == schema),
+            }
         dependencies = [Dependency(row[:2], row[2:4], bool(row[4]), row[5]) for row in self._ask(DEPENDENCIES)]
-        found = selection.needed((("pg_class", oid) for oid in chosen), dependencies)
-        kept, keys = {oid for catalog, oid in found if catalog == "pg_class"}, self._ask(FOREIGN_KEYS)
+        needed = selection.needed(chosen, dependencies)
+        needed |= {("pg_class", one) for one, owner in self._ask(OWNED_SEQUENCES) if ("pg_class", owner) in needed}
+        return Choice(selection.with_children(chosen, dependencies), needed)
+
+    def keep_only(self, choice: Choice) -> list[str]:
+        """Drop the other relations. Return what has gone with them."""
+        kept = {oid for catalog, oid in choice.needed if catalog == "pg_class"}
+        keys, others = self._ask(FOREIGN_KEYS), self._copy.column(OTHER_OBJECTS)
         for sequence, owner in self._ask(OWNED_SEQUENCES):
-            if owner in kept:
-                kept.add(sequence)
-            elif sequence in kept:
+            if sequence in kept and owner not in kept:
                 self._ask(f"ALTER SEQUENCE {self._ask('SELECT %s::regclass::text', sequence)[0][0]} OWNED BY NONE")
-        for oid, _schema, _name, quoted, kind in relations:
+        for oid, _schema, _name, quoted, kind in self._ask(RELATIONS):
             if oid not in kept:
-                self._progress(f"leaving out {quoted}")
+                self._progress(f"leaving out {self._copy.shown(quoted)}")
                 self._ask(f"DROP {kind} IF EXISTS {quoted} CASCADE")
         lost = {name for table, name in set(keys) - set(self._ask(FOREIGN_KEYS)) if table in kept}
         return [
-            *_said("Left out, with the tables that they refer to, are the foreign keys", lost),
+            *said("Left out, with the tables that they refer to, are the foreign keys", lost),
+            *said("Left out, with the tables that they use, are", set(others) - set(self._copy.column(OTHER_OBJECTS))),
             *self._keep_large_objects(),
         ]
 
@@ -140,20 +139,19 @@ class Pruning:
         self._ask(
             "DELETE FROM pg_db_role_setting WHERE setrole <> 0 AND pg_get_userbyid(setrole) <> ALL (%s)", list(existing)
         )
-        return _said("The owner of the database gets the objects of the roles that no longer exist", gone)
+        return said("The owner of the database gets the objects of the roles that no longer exist", gone)
 
-    def prune(self, tables: Sequence[str], schemas: Sequence[str], roles: Collection[str]) -> list[str]:
-        """Return what differs from the original. Without tables and schemas, all stay.
+    def fit(self, roles: Collection[str]) -> list[str]:
+        """Remove what the live cluster, which has these roles, cannot take. Return what that was."""
+        # It can exist in one database only.
+        scheduler = self._copy.column("SELECT extname FROM pg_extension WHERE extname = 'pg_cron'")
+        self._ask("DROP EXTENSION IF EXISTS pg_cron CASCADE")
+        return [
+            *self._replace_roles([self._copy.stored(role) for role in roles]),
+            *said("Left out, with its jobs, is the extension", scheduler),
+            *said("Left out are the subscriptions", self._copy.column(SUBSCRIPTIONS)),
+        ]
 
-        :param roles: those of the live cluster.
-        """
-        roll_back_prepared(self._session)
-        with self._without_event_triggers():
-            # It can exist in one database only.
-            scheduler = [name for (name,) in self._ask("SELECT extname FROM pg_extension WHERE extname = 'pg_cron'")]
-            self._ask("DROP EXTENSION IF EXISTS pg_cron CASCADE")
-            lines = self._keep_only(tables, schemas) if tables or schemas else []
-            lines += self._replace_roles(roles)
-        lines += _said("Left out, with its jobs, is the extension", scheduler)
-        lines += _said("Left out are the subscriptions", [name for (name,) in self._ask(SUBSCRIPTIONS)])
-        return lines + _said("EMPTY, because no backup has unlogged tables", [name for (name,) in self._ask(UNLOGGED)])
+    def without_rows(self) -> list[str]:
+        """Return the lines about tables whose rows no backup has."""
+        return said("EMPTY, because no backup has unlogged tables", self._copy.column(UNLOGGED))

@@ -18,19 +18,22 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..common.errors import PghaError
+from ..common.errors import PghaError, one_line
 from ..postgres.config import private_instance
 from ..postgres.gateway import Session
 from ..postgres.model import Lsn
-from . import selection
+from . import half_done, selection
 from .catalog import databases_in
 from .config import BackupConfig
+from .database import Database
 from .delivery import Delivery
 from .pgbackrest import PgBackRest, Progress
+from .postponed import SERVER_SETTINGS, Postponed, Steps
 from .pruning import Pruning
+from .put_back import Script
 from .restore import last_commit, not_reached
 from .restore_plan import RestorePlan, plan
-from .scratch import NotReachedError, Scratch, refuse_without_space, workplace
+from .scratch import NotReachedError, Scratch, refuse_without_space, roll_back_prepared, workplace
 from .target import LSN, NAME, TIME, UNTOUCHED, XID, Target, shown
 from .wal_reader import COMMIT, DATABASE, Record, WalReader
 
@@ -108,6 +111,7 @@ class Recovery:
         with Session(**self._config.login) as live:
             self._live: dict[str, int] = dict(live.ask("SELECT datname, oid FROM pg_database"))
             self._roles = [name for (name,) in live.ask("SELECT rolname FROM pg_roles")]
+            self._settings: dict[str, str] = dict(live.ask(SERVER_SETTINGS))
 
     def _plan_to(self, position: Lsn) -> RestorePlan:
         return plan(self._config, self._tool, Target(LSN, str(position), self._request.target.timeline))
@@ -160,16 +164,46 @@ class Recovery:
             (name,) = selection.resolve(self._request.database, oids, "database", self._where)
             session.ask(OPEN, (actual := oids[name,],))
         try:
-            session = Session(**login, dbname=name)
+            copy = Database(login, name)
         except PghaError as error:
             # It had another name, or it was copied from a template that was left out.
             if actual != oid or without:
                 raise AgainError(actual) from error
             raise
-        with session:
-            pruning = Pruning(session, f"in the database {name} {self._where}", self._progress)
-            lines = pruning.prune(self._request.tables, self._request.schemas, self._roles)
-        return lines + self._delivery.deliver(own, name)
+        with copy:
+            roll_back_prepared(copy)
+            lines, script, steps = self._reduce(own, copy)
+        delivered = self._delivery.deliver(own, name, steps)
+        lines += delivered.lines
+        if script:
+            title = f"Puts data back into {name} as it was {self._where}, from {self._delivery}."
+            path = self._delivery.store(script.content(title, delivered.source))
+            lines += [
+                f"To put the data back, read {path} on this node, and run it as postgres with psql -X -f.",
+                *map(copy.shown, script.notes),
+            ]
+        return lines + delivered.advice
+
+    def _reduce(self, own: Path, copy: Database) -> tuple[list[str], Script | None, Steps]:
+        """Leave in the copy what can be dumped. Return what differs from the original, and what follows the dump."""
+        request, delivery = self._request, self._delivery
+        pruning = Pruning(copy, f"in the database {copy.name} {self._where}", self._progress)
+        choice, script = pruning.choose(request.tables, request.schemas), None
+        with copy.without_event_triggers():
+            lines, postponed = pruning.fit(self._roles), Postponed(copy, self._settings)
+        if choice.whole:
+            self._progress("comparing the tables with the live ones")
+            try:
+                with Database(self._config.login, copy.name) as live:
+                    script = Script(delivery.schema_of(own, copy), copy, live, choice, postponed)
+            except PghaError as error:
+                lines.append(copy.stored(f"NO SCRIPT puts the data back into {copy.name}: {one_line(error)}"))
+        with copy.without_event_triggers():
+            lines += pruning.keep_only(choice) if choice.whole else []
+            if script:
+                script.finish(from_file=bool(delivery.file))
+            steps, differences = postponed.for_a_file() if delivery.file else postponed.for_a_database()
+        return [copy.shown(line) for line in (*lines, *pruning.without_rows(), *differences)], script, steps
 
     def _attempt(self, planned: RestorePlan, oid: int, without: dict[int, int], place: Path) -> list[str]:
         for leftover in place.iterdir():
@@ -178,12 +212,13 @@ class Recovery:
         backup = replace(backup, size=backup.size - sum(without.values()))
         scratch = Scratch.within(place, self._config, self._tool, backup, self._progress)
         scratch.restore(backup, planned.timeline, without=without)
+        target, notes = half_done.sound_target(scratch, planned)
         try:
-            with scratch.recovered(planned.timeline, {**SETTINGS, **planned.target.settings()}) as own:
+            with scratch.recovered(planned.timeline, {**SETTINGS, **target.settings()}) as own:
                 planned.refuse_early_end(scratch.place)
                 restored = f"{backup.size // 2**20} MB of {backup.label} were restored. {last_commit(own)}"
                 damage = [f"{backup.label} has pages with BAD CHECKSUMS."] * backup.damaged
-                return [restored, *damage, *self._extract(own, oid, without)]
+                return [restored, *notes, *damage, *self._extract(own, oid, without)]
         except NotReachedError as error:
             raise not_reached(planned, error) from error
 

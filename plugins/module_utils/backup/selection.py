@@ -11,13 +11,14 @@ from __future__ import annotations
 import collections
 import difflib
 import re
-from collections.abc import Collection, Iterable, Sequence
-from typing import NamedTuple
+from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import NamedTuple, TypeVar
 
 from ..common.errors import PghaError
 from .target import UNTOUCHED
 
 MOST_SHOWN = 30
+T = TypeVar("T")
 Name = tuple[str, ...]
 """That of a database or a schema, or those of a schema and a table."""
 Object = tuple[str, int]
@@ -59,6 +60,22 @@ def resolve(typed: str, names: Collection[Name], kind: str, where: str) -> Name:
     )
 
 
+def said(what: str, names: Collection[str]) -> list[str]:
+    """Return a line of the result, unless there are no names."""
+    return [f"{what}: {', '.join(sorted(names))}."] if names else []
+
+
+class Choice(NamedTuple):
+    """What the operator has asked for.
+
+    :ivar whole: the chosen schemas and relations, with their partitions and heirs.
+    :ivar needed: also their parts, and what they depend on.
+    """
+
+    whole: set[Object]
+    needed: set[Object]
+
+
 class Dependency(NamedTuple):
     """A row of pg_depend.
 
@@ -70,6 +87,25 @@ class Dependency(NamedTuple):
     on: Object
     part: bool = False
     child: bool = False
+
+
+def reachable(start: Iterable[T], neighbours: Callable[[T], Iterable[T]]) -> set[T]:
+    """Return these nodes of a graph, and all that they lead to."""
+    found, waiting = set[T](), list(start)
+    while waiting:
+        if (node := waiting.pop()) not in found:
+            found.add(node)
+            waiting += neighbours(node)
+    return found
+
+
+def with_children(chosen: Iterable[Object], dependencies: Sequence[Dependency]) -> set[Object]:
+    """Return the chosen objects with all their partitions and heirs."""
+    children = collections.defaultdict[Object, list[Object]](list)
+    for one in dependencies:
+        if one.child:
+            children[one.on].append(one.dependent)
+    return reachable(chosen, children.__getitem__)
 
 
 def needed(chosen: Iterable[Object], dependencies: Sequence[Dependency]) -> set[Object]:
@@ -88,9 +124,8 @@ def needed(chosen: Iterable[Object], dependencies: Sequence[Dependency]) -> set[
             # A part leads back to its owner, which must not bring the owner's children along.
             edges[one.dependent].append((one.on, not one.part))
             edges[one.on] += [(one.dependent, False)] * one.part
-    seen, waiting = set[tuple[Object, bool]](), [(one, True) for one in chosen]
-    while waiting:
-        if (visit := waiting.pop()) not in seen:
-            seen.add(visit)
-            waiting += [*edges[visit[0]], *((child, True) for child in children[visit[0]] if visit[1])]
+    seen = reachable(
+        ((one, True) for one in chosen),
+        lambda visit: [*edges[visit[0]], *((child, True) for child in children[visit[0]] if visit[1])],
+    )
     return {one for one, _whole in seen}

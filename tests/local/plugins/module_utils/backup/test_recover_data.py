@@ -11,12 +11,12 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import pruning, restore, transactions
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.database import Database
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.recover_data import Request
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import LSN, NAME, TIME, XID, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet, recover_data
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
@@ -156,8 +156,6 @@ def test_a_database_that_the_backup_does_not_have_under_its_name(shop, story):
 def test_what_cannot_work_is_refused_with_what_there_is_and_leaves_nothing(shop):
     primary, config = shop
     primary.sql("SELECT pg_create_restore_point('early')")
-    uses = "CREATE FUNCTION f() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN NOT EXISTS (TABLE public.numbers); END'"
-    primary.sql(uses, "ALTER TABLE customers ADD CHECK (f())", database="shop")
     request = Request(now(), "shop")
     assert "one of shop, " in refusal(config, replace(request, database="shopp"))
     assert "one of early" in refusal(config, replace(request, target=Target(NAME, "late")))
@@ -165,18 +163,18 @@ def test_what_cannot_work_is_refused_with_what_there_is_and_leaves_nothing(shop)
     assert "after the oldest backup" in refusal(config, replace(request, target=Target(TIME, "2020-01-01 00:00+00:00")))
     assert "one of public.orders, " in refusal(config, replace(request, tables=["order"]))
     assert "disk space in /data on db2" in refusal(config, request, "back", "", {"db2": {"/data": 1000}})
-    assert "numbers" in refusal(config, replace(request, tables=["customers"]))
     assert primary.sql(DATABASES) == "other shop"
 
 
 def test_a_view_brings_its_tables_and_an_heir_its_parent():
-    with local_postgres() as server, Session(**server.login) as session:
+    with local_postgres() as server, Database(server.login, "postgres") as copy:
         server.sql(
             "CREATE TABLE base (n int); CREATE TABLE heir () INHERITS (base); CREATE TABLE sibling () INHERITS (base);"
             "CREATE TABLE whole (n int) PARTITION BY LIST (n); CREATE TABLE part PARTITION OF whole DEFAULT;"
             'CREATE MATERIALIZED VIEW summary AS TABLE whole; CREATE TABLE "100%" ()'
         )
-        assert pruning.Pruning(session, "now", quiet).prune(["heir", "summary"], [], ["postgres"]) == []
+        pruner = pruning.Pruning(copy, "now", quiet)
+        assert pruner.keep_only(pruner.choose(["heir", "summary"], [])) == []
         assert server.sql(TABLES) == "base heir part whole"
 
 
