@@ -22,7 +22,8 @@ options:
       - V(inspected) only reads. V(checked) runs C(pg_upgrade --check). V(begun) copies the configuration.
       - V(linked) stops and upgrades the primary, and V(received) a standby. Both require that failover is paused.
       - V(rolled_back) starts the old version again, and V(absent) then removes the journal.
-      - V(switched) starts the new version, and cannot be undone. V(sampled) and V(finished) collect statistics.
+      - V(switched) starts the new version, and cannot be undone. V(sampled) collects statistics.
+      - V(finished) rebuilds the indexes that V(linked) has taken out of use, and completes the statistics.
     type: str
     choices: [inspected, checked, begun, linked, received, rolled_back, absent, switched, sampled, finished]
     required: true
@@ -89,7 +90,7 @@ from ..module_utils.common.system.users import as_owner
 from ..module_utils.node import config
 from ..module_utils.node.managers.base import manager_of
 from ..module_utils.node.state import snapshot
-from ..module_utils.upgrade import catalogs, preflight, steps
+from ..module_utils.upgrade import catalogs, preflight, stale, steps
 from ..module_utils.upgrade.places import JOURNAL, Places
 
 LOCK = Path("/run/pgha-upgrade.lock")
@@ -143,8 +144,10 @@ def step(node: steps.Node, params: dict[str, Any], paused: Callable[[], bool] = 
     elif state == "rolled_back":
         node.roll_back(paused=paused())
     elif state == "switched":
-        node.switch(paused=paused())
+        return {"lines": [], "role": node.role, "warnings": node.switch(paused=paused())}
     lines = []
+    if state == "finished" and node.role == steps.PRIMARY:
+        lines += as_owner(stale.beside_clients, node.upgrade, node.upgrade.new.login)
     if state in ("sampled", "finished") and node.role == steps.PRIMARY:
         lines += as_owner(catalogs.analyze, node.upgrade.new, state == "sampled")
     if state == "finished":

@@ -6,6 +6,7 @@
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, COMPANY_NAMES, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,), COMPANY_NAMES)
 UNTIDY = True
@@ -19,6 +20,13 @@ ExecStop=-/usr/bin/timeout 3 sh -c 'until [ -s /var/lib/postgresql/15/main/postm
 ExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast 15-main stop
 """
 """systemd runs the stop command after PostgreSQL has exited. On a busy node it may find pg_upgrade's server."""
+STALE = """
+CREATE TABLE public.spellings AS SELECT g::text AS word FROM generate_series(1, 1000) AS g;
+CREATE UNIQUE INDEX spellings_once ON public.spellings ((normalize(word)));
+CREATE INDEX spellings_search ON public.spellings ((normalize(word, NFKC)))
+"""
+"""Each release has newer Unicode tables. The first index is rebuilt during the pause, and the second at the end."""
+INVALID = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
 
 
 def test_deploy(cluster, application):
@@ -53,11 +61,18 @@ def test_an_interrupted_upgrade_is_rolled_back_behind_pgbouncer(cluster, applica
 def test_upgrade(cluster, application):
     drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
     assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0
+    application.ask(STALE)
     with application.step("upgrade") as run, steps.without_pooled_errors(application, run.standby):
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)
     assert application.ask("SHOW server_version_num").startswith("17")
     assert application.ask("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'") == "t"
+    assert (
+        "public.spellings_once in" in output and "public.spellings_search in" in output and "NOT REBUILT" not in output
+    )
+    for node in (run.primary, run.standby):
+        wait_until(lambda node=node: application.ask(INVALID, node) == "0", 60, "every index is valid")
+    application.ask("DROP TABLE public.spellings")
     assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
     for server in cluster.servers():
         assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]

@@ -127,6 +127,7 @@ def plan(nodes: Nodes, *, streaming: bool, accepted: Collection[str]) -> Upgrade
         f"PostgreSQL {old.version} is upgraded to {new.version}. Writes on {primary} pause while pg_upgrade recreates "
         f"{own.relations} relations and {own.large_objects} large objects. That time grows with their number, "
         "not with their size.",
+        *own.repairs,
         f"A failure rolls back, up to the point of no return: the first start of {new.version}.",
         f"After that, only a backup leads back to {old.version}."
         + ("" if own.backups else " pgha_backup is NOT set up."),

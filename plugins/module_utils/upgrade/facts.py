@@ -41,6 +41,7 @@ class NodeFacts:
     subscriptions: Sequence[str] = ()
     relations: int = 0
     large_objects: int = 0
+    repairs: Sequence[str] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:

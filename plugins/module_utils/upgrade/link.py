@@ -25,7 +25,7 @@ from ..postgres.gateway import CHECKPOINT_SECONDS
 from ..postgres.model import Control, State
 from ..postgres.rebuild.clone import links
 from ..postgres.shutdown import Shutdown
-from . import catalogs
+from . import catalogs, stale
 from .places import Places, Upgrade
 
 UPGRADE_SECONDS = 86400
@@ -164,7 +164,9 @@ def link(upgrade: Upgrade, lock_room: str) -> tuple[str, list[str]]:
     control = control_of(upgrade.old)
     if control.state is not State.PRIMARY_STOPPED:
         raise PghaError(f"PostgreSQL did not shut down cleanly: it is {control.state.value}.")
-    return str(control.checkpoint_lsn), _pg_upgrade(upgrade, for_dump=lock_room)
+    warnings = _pg_upgrade(upgrade, for_dump=lock_room)
+    stale.mark(upgrade)
+    return str(control.checkpoint_lsn), warnings
 
 
 def undo(upgrade: Upgrade) -> None:
@@ -172,6 +174,7 @@ def undo(upgrade: Upgrade) -> None:
     for directory in (*new_tablespaces(upgrade), upgrade.staging):
         with contextlib.suppress(FileNotFoundError):
             shutil.rmtree(directory)
+    upgrade.repairs.unlink(missing_ok=True)
     disabled = upgrade.old.data / "global" / "pg_control.old"
     if disabled.exists():
         disabled.rename(disabled.with_suffix(""))

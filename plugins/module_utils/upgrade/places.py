@@ -78,6 +78,11 @@ class Upgrade:
         """The old data directory after the switch."""
         return beside(self.old.data, f"v{self.old.version}")
 
+    @property
+    def repairs(self) -> Path:
+        """The list of what the primary has yet to rebuild."""
+        return beside(self.new.data, "upgrade.json")
+
     def repoint(self, text: str) -> str:
         """Return a configuration or script with the paths and names of the new version."""
         names = ("data_directory", "bin_directory", "config_directory", "instance")

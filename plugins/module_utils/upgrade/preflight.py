@@ -19,7 +19,7 @@ from ..common.runner import run
 from ..common.system.users import OWNER, as_owner
 from ..postgres import pgdata
 from ..postgres.wal import wal_directory
-from . import catalogs, link, trial
+from . import catalogs, link, stale, trial
 from .places import Places, Upgrade
 
 UNCHANGED = "The cluster is unchanged."
@@ -36,7 +36,10 @@ def running(data: Path, new: Places) -> dict[str, Any]:
     standby, config = as_owner(catalogs.ask, places, "SELECT pg_is_in_recovery(), current_setting('config_file')")[0]
     places = replace(places, version=pgdata.data_version(data) or 0, config_directory=str(Path(config).parent))
     found = {"role": "standby" if standby else "primary", "places": asdict(places)}
-    return found if standby else found | as_owner(catalogs.survey, places)
+    if standby:
+        return found
+    repairs = as_owner(stale.plan, places.login, new.version) if places.version < new.version else []
+    return found | as_owner(catalogs.survey, places) | {"repairs": repairs}
 
 
 def _refuse_missing(new: Places, extensions: Iterable[str]) -> None:
@@ -90,7 +93,8 @@ def check(upgrade: Upgrade, role: str, extensions: Iterable[str], *, accept_coll
     if changed and not accept_collations:
         as_owner(link.undo, upgrade)
         raise PghaError(
-            f"Text indexes would be corrupt, because the sorting rules change for {'; '.join(changed)}. {UNCHANGED}",
-            next_step="add -e pgha_accept=collation_mismatch, and REINDEX before the application writes again",
+            f"The sorting rules change for {'; '.join(changed)}. {UNCHANGED}",
+            next_step="add -e pgha_accept=collation_mismatch. The upgrade then rebuilds the text indexes, the unique "
+            "ones during the pause; you have to reload any table that is partitioned by a range of text",
         )
-    return [f"After the upgrade, REINDEX what uses {one}, and refresh its version." for one in changed] + said
+    return [f"After the upgrade, reload partitions that use {one}, and refresh its version." for one in changed] + said

@@ -23,7 +23,7 @@ from ..common.runner import output_of
 from ..common.system.users import OWNER, as_owner
 from ..postgres import gateway, pgdata
 from ..postgres.config import start_guard
-from . import catalogs, link, standby, switch
+from . import catalogs, link, stale, standby, switch
 from .places import JOURNAL, Places, Upgrade
 
 BEGUN, SWITCHED = "begun", "switched"
@@ -129,8 +129,8 @@ class Node:
         with contextlib.suppress(FileNotFoundError):
             shutil.rmtree(self.upgrade.new.config)
 
-    def switch(self, *, paused: bool) -> None:
-        """Pass the point of no return, and start the new version."""
+    def switch(self, *, paused: bool) -> list[str]:
+        """Pass the point of no return, and start the new version; return the warnings."""
         self._record(SWITCHED)
         as_owner(switch.switch_placeholder if self.role == PASSIVE else switch.switch_data, self.upgrade)
         # Before the deploy records the node's files, or the status would report it as drift.
@@ -139,12 +139,16 @@ class Node:
         for path in REPOINTED:
             switch.repoint_file(self.upgrade, path)
         if not paused:
-            return
+            return []
+        failures = []
+        if self.role == PRIMARY and not pgdata.in_use(self.upgrade.new.data):
+            failures = as_owner(stale.before_clients, self.upgrade, self.slots)
         argv = ["systemctl", "restart", "--no-block", "pgha-observer.service", *["pgha-agent.service"] * self.agent]
         output_of(argv, "The services did not restart.", timeout=START_SECONDS)
         self._start(self.upgrade.new)
         if self.role == PRIMARY:
             as_owner(catalogs.make_slots, self.upgrade.new, self.slots)
+        return failures
 
     def finish(self) -> list[str]:
         """Retire the old configuration: purging the old packages would delete the data directory that it names."""
