@@ -25,6 +25,7 @@ from ansible.release import __version__
 from ..module_utils.common.files import write_atomically
 from ..module_utils.common.text.redaction import MASK, SECRET_NAME, redacted
 from ..module_utils.common.text.spellings import structured
+from ..module_utils.node.support import without_quotes
 from ..plugin_utils.variable_references import is_ours
 
 ARGUMENTS = {
@@ -103,7 +104,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         variables, path = task_vars or {}, Path(arguments["path"])
         generated = variables.get("secrets_values", {})
         secrets = {str(value) for name, value in generated.items() if name not in ("tls_ca_certificate", "replaces")}
-        texts, logs = {**arguments["texts"], "ansible.txt": f"ansible-core {__version__}\n"}, {}
+        given = {name: without_quotes(text) for name, text in arguments["texts"].items()}
+        texts, logs = {**given, "ansible.txt": f"ansible-core {__version__}\n"}, {}
         for host, packed in arguments["hosts"].items():
             own = variables["hostvars"].raw_get(host)
             inventory = Inventory(self._templar.copy_with_new_env(available_variables=own))
@@ -118,7 +120,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             clean["timeline.log"] = with_origins(redacted(timeline(logs), secrets))
             path.parent.mkdir(parents=True, exist_ok=True)
             write_atomically(path, archive(path.name.removesuffix(".tar.gz"), clean), 0o600)
-        lines = [f"The bundle is {path}. Its logs may quote SQL with your data, so read it before you pass it on."]
+        lines = [f"The bundle is {path}. It names your hosts, roles and databases, but has no statement or row."]
         lines += [f"It lacks the files and logs of {host}." for host in arguments["hosts"] if host not in logs]
         return {"changed": True, "lines": lines}
 

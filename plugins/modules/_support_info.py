@@ -50,7 +50,7 @@ def work(hours: int, runner: Runner) -> dict[str, Any]:
     found = {
         "files": support.files([f"{data}/postgresql.auto.conf"] if data else []),
         "outputs": support.outputs(runner),
-        "logs": support.logs(runner, hours, [f"{data}/log/*.log"] if data else []),
+        "logs": support.logs(runner, hours, [f"{data}/log/*"] if data else []),
     }
     return {"changed": False, "packed": base64.b64encode(zlib.compress(json.dumps(found).encode())).decode()}
 

@@ -122,7 +122,8 @@ def test_the_support_bundle_has_every_log_and_no_secret(cluster, application):
     ]
     # As a program or an operator might log them.
     for secret in secrets:
-        primary.ssh("logger -t leak", stdin=f"before {secret} after")
+        primary.ssh("logger -t pgha-leak", stdin=f"before {secret} after")
+    primary.must("logger -t shop a_customers_address")
     cluster.sql(primary, f"ALTER ROLE nobody_at_all PASSWORD '{TYPED_PASSWORD}'")
     cluster.playbooks.must("support_bundle", pgha_output_directory=str(cluster.work))
     [path] = cluster.work.glob("support-*.tar.gz")
@@ -138,8 +139,9 @@ def test_the_support_bundle_has_every_log_and_no_secret(cluster, application):
     timeline = texts["timeline.log"].splitlines()
     assert [line.split()[0] for line in timeline] == sorted(line.split()[0] for line in timeline)
     assert {line.split()[1] for line in timeline} == {server.name for server in cluster.lab}
-    assert {"leak:", "pgha-agent:", "postgresql-15-main:"} <= {line.split()[2] for line in timeline}
-    assert "nobody_at_all" in texts["timeline.log"]
+    assert {"pgha-leak:", "pgha-agent:", "postgresql-15-main:"} <= {line.split()[2] for line in timeline}
+    assert not [name for name, text in texts.items() if "nobody_at_all" in text or "a_customers_address" in text]
+    assert "ERROR:  (withheld)" in texts["timeline.log"] and "ready to accept" in texts["timeline.log"]
     assert "max_connections" in texts["db2/etc/postgresql/15/main/conf.d/50-pgha.conf"]
     assert json.loads(texts["status.json"])["primary"] == primary.name
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Collects a host's configuration, state and logs for a support bundle.
 
-A file that is nothing but a key or a password is never read.
+A file that is nothing but a key or a password is never read, and no statement or value of a client leaves the host.
 
 This module util is private to the collection.
 """
@@ -12,18 +12,23 @@ from __future__ import annotations
 
 import calendar
 import contextlib
+import csv
+import fnmatch
 import glob
 import gzip
+import io
 import json
 import re
 import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from shutil import which
+from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.text.redaction import masked
+from ..postgres import harmless_log
 
 MAX_BYTES = 16 << 20
 """Of each log, from its end."""
@@ -37,13 +42,25 @@ FILES = """
 /etc/pgha-pgpool/pgpool.conf /etc/pgha-pgpool/pool_hba.conf /var/lib/pgha-agent/record.json /var/lib/pgha-node/*
 /etc/pgha/site.json /var/lib/pgha-site/state.json /var/lib/pgha-site/*.conf /run/pgha-site/view.json
 """
+UNITS = """
+pgha* postgresql* patroni* pacemaker* corosync* sbd* drbd* keepalived* etcd* prometheus-postgres-exporter*
+prometheus-node-exporter* ha_cluster_exporter*
+"""
+SEE_CLIENTS = re.compile(r"postgresql|patroni|pgha-(pgbouncer|pgpool|standby)\.")
+"""The units whose output can have statements and values."""
 COMMANDS = (
-    "date --utc", "uname -a", "df -h", "free -m", "ip address", "dpkg-query --show", "systemctl list-units --all",
+    "date --utc", "uname -a", "df -h", "free -m", "ip address", "dpkg-query --show",
+    f"systemctl list-units --all {' '.join(UNITS.split())}",
     "pgha status", "pgha why", "pgha-agent status", "pgha-agent why",
     "crm_mon --one-shot --include=all", "cibadmin --query",
     "corosync-quorumtool -s", "drbdsetup status --verbose", "patronictl -c /etc/patroni/config.yml list",
 )  # fmt: skip
-LOGS = "/var/log/postgresql/*.log* /var/log/pgbackrest/*.log* /var/log/pacemaker/pacemaker.log*"
+LOGS = "/var/log/postgresql/*"
+CLUSTER_LOGS = "/var/log/pgbackrest/*.log* /var/log/pacemaker/pacemaker.log*"
+"""These programs see no statement."""
+_PATRONI = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} [A-Z]+: \S")
+_SYSLOG = re.compile(r"\[\d+(-\d+)?\] ")
+"""How PostgreSQL numbers its lines with ``log_destination = syslog``."""
 _STAMP = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)(\.\d+)?(?: (UTC|GMT|[+-]\d\d)\b)? ")
 _SYSLOG_STAMP = re.compile(r"([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d)(\.\d+)? ")
 Entry = tuple[float, str, str]
@@ -68,13 +85,28 @@ def _tail(path: Path) -> str:
         return opened.read(MAX_BYTES).decode(errors="replace")
 
 
+def without_quotes(text: str) -> str:
+    """Return a text or a JSON document without the unknown messages of PostgreSQL that it quotes."""
+
+    def cleaned(value: Any) -> Any:
+        if isinstance(value, dict):
+            return {key: cleaned(inner) for key, inner in value.items()}
+        if isinstance(value, list):
+            return [cleaned(inner) for inner in value]
+        return harmless_log.without_quotes(value) if isinstance(value, str) else value
+
+    with contextlib.suppress(ValueError):
+        return json.dumps(cleaned(json.loads(text)), indent=2) + "\n"
+    return "\n".join(map(harmless_log.without_quotes, text.split("\n")))
+
+
 def files(further: Iterable[str] = ()) -> dict[str, str]:
     """Return the configuration files by path."""
     found = {}
     for path in _matching([*FILES.split(), *further]):
         found[str(path)] = text = _tail(path)
         with contextlib.suppress(ValueError):
-            found[str(path)] = json.dumps(masked(json.loads(text)), indent=2) + "\n"
+            found[str(path)] = without_quotes(json.dumps(masked(json.loads(text))))
     return found
 
 
@@ -84,7 +116,7 @@ def outputs(runner: Runner) -> str:
     for command in (command for command in COMMANDS if which(command.split()[0])):
         try:
             done = runner(command.split(), timeout=20)
-            parts.append(f"$ {command}\n{done.stdout}{done.stderr}")
+            parts.append(f"$ {command}\n{without_quotes(done.stdout + done.stderr)}")
         except PghaError as hung:
             parts.append(f"$ {command}\n{hung.message}\n")
     return "\n".join(parts)
@@ -108,7 +140,8 @@ def _time(line: str, now: float) -> tuple[float, str] | None:
 def entries_of(text: str, source: str, now: float) -> Iterator[Entry]:
     """Parse a log. A line without a time stays in the entry before it, or a password on that line goes unnoticed."""
     entries: list[tuple[float, list[str]]] = []
-    for line in filter(None, text.splitlines()):
+    # PostgreSQL indents a value's further lines only after this character.
+    for line in filter(None, text.split("\n")):
         if stamped := _time(line, now):
             entries.append((stamped[0], [stamped[1]]))
         elif entries:
@@ -116,24 +149,67 @@ def entries_of(text: str, source: str, now: float) -> Iterator[Entry]:
     return ((at, source, "\n".join(lines)) for at, lines in entries)
 
 
+def _as_stderr(path: Path, text: str) -> str:
+    """Return the time, the process, the level and the message of a ``csvlog`` or ``jsonlog`` as in a plain log."""
+    rows: list[Any] = []
+    if ".csv" in path.suffixes:
+        csv.field_size_limit(MAX_BYTES)
+        records = csv.reader(io.StringIO(text, newline=""))
+        rows = [(row[0], row[3], row[11], row[13]) for row in records if row[13:] and row[3].isdigit()]
+    elif ".json" in path.suffixes:
+        for line in text.split("\n"):
+            with contextlib.suppress(ValueError, KeyError, TypeError):
+                record = json.loads(line)
+                rows.append([record[key] for key in ("timestamp", "pid", "error_severity", "message")])
+    else:
+        return text
+    return "".join(f"{at} [{pid}] {level}:  {message.partition(chr(10))[0]}\n" for at, pid, level, message in rows)
+
+
+def _of_journal(record: dict[str, Any], message: str) -> str:
+    """Return what the bundle keeps of a record; empty unless it is of the kernel or of one of our units."""
+    if record.get("_TRANSPORT") == "kernel":
+        return message
+    about = record.get("UNIT") if record.get("_PID") == "1" else None
+    unit, source = str(about or record.get("_SYSTEMD_UNIT")), str(record.get("SYSLOG_IDENTIFIER"))
+    # A process that has ended before its message is read has no unit.
+    if not source.startswith("pgha-") and not any(fnmatch.fnmatchcase(unit, ours) for ours in UNITS.split()):
+        return ""
+    if about or (unit.startswith("patroni") and _PATRONI.match(message)):
+        return harmless_log.without_quotes(message)
+    # Under Pacemaker, PostgreSQL runs in Pacemaker's unit.
+    if SEE_CLIENTS.match(unit) or "postgres" in (record.get("_COMM"), source) or _SYSLOG.match(message):
+        return harmless_log.entry(message)
+    return harmless_log.without_quotes(message)
+
+
 def journal_entries(text: str) -> Iterator[Entry]:
-    """Parse the JSON output of journalctl, without the arguments that Ansible's modules log."""
-    for record in map(json.loads, text.splitlines()):
+    """Parse the JSON output of journalctl."""
+    for record in map(json.loads, filter(None, text.split("\n"))):
         source, message = str(record.get("SYSLOG_IDENTIFIER") or record.get("_COMM")), record.get("MESSAGE") or ""
         message = bytes(message).decode(errors="replace") if isinstance(message, list) else message
-        if not source.startswith("ansible") and not message.startswith("ansible-"):
-            yield int(record["__REALTIME_TIMESTAMP"]) / 1e6, source, message
+        if kept := _of_journal(record, message):
+            yield int(record["__REALTIME_TIMESTAMP"]) / 1e6, source, kept
 
 
 def logs(runner: Runner, hours: int, further: Iterable[str] = ()) -> list[Entry]:
-    """Return the entries of the journal and of every log file, in no particular order."""
+    """Return the harmless entries of the journal and of every log file, in no particular order.
+
+    :param further: more logs of PostgreSQL.
+    """
     now = time.time()
     since = now - hours * 3600
-    argv = ["journalctl", "--quiet", "--output=json", "--output-fields=MESSAGE,SYSLOG_IDENTIFIER,_COMM"]
+    fields = "MESSAGE,SYSLOG_IDENTIFIER,UNIT,_COMM,_PID,_SYSTEMD_UNIT,_TRANSPORT"
+    argv = ["journalctl", "--quiet", "--output=json", f"--output-fields={fields}"]
     found = list(
         journal_entries(runner([*argv, f"--since=@{since:.0f}", f"--lines={JOURNAL_LINES}"], timeout=300).stdout)
     )
-    for path in _matching([*LOGS.split(), *further]):
-        if path.stat().st_mtime >= since:
-            found += entries_of(_tail(path), path.name.partition(".log")[0], now)
+    for patterns, reduced in (
+        ([*LOGS.split(), *further], harmless_log.entry),
+        (CLUSTER_LOGS.split(), harmless_log.without_quotes),
+    ):
+        for path in _matching(patterns):
+            if path.stat().st_mtime >= since:
+                entries = entries_of(_as_stderr(path, _tail(path)), path.name.partition(".log")[0], now)
+                found += [(at, source, kept) for at, source, text in entries if (kept := reduced(text))]
     return [entry for entry in found if entry[0] >= since]

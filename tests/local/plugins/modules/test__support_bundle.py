@@ -14,9 +14,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.support import e
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate
 
 
-def bundle_of(tmp_path, host, logs):
+def bundle_of(tmp_path, host, logs, texts=None):
     packed = base64.b64encode(zlib.compress(json.dumps({"files": {}, "outputs": "", "logs": logs}).encode())).decode()
-    task = {"pgha.cluster._support_bundle": {"path": str(tmp_path / "b.tar.gz"), "hosts": {"n1": packed}}}
+    arguments = {"path": str(tmp_path / "b.tar.gz"), "hosts": {"n1": packed}, "texts": texts or {}}
+    task = {"pgha.cluster._support_bundle": arguments}
     evaluate(tmp_path, {"tasks": [task]}, hosts={"n1": host})
     with tarfile.open(tmp_path / "b.tar.gz") as bundle:
         return {member.name: bundle.extractfile(member).read().decode() for member in bundle}
@@ -56,7 +57,9 @@ def test_the_secrets_of_the_inventory_are_masked_even_beside_a_mistake(tmp_path)
         "secrets_values": {"corosync_key": "Hush5"},
     }
     logs = [[2.0, "x", "Hush/1 Hush%2F1 Hush2 https://example.com/Hush3 Hush4 Hush5"], [1.0, "x", "first"]]
-    texts = bundle_of(tmp_path, host, logs)
+    quote = "n2 does not stream: ERROR:  invalid input syntax for type integer: Hush6"
+    texts = bundle_of(tmp_path, host, logs, {"status.txt": quote, "status.json": json.dumps({"findings": [quote]})})
+    assert json.loads(texts["b/status.json"])["findings"] == [texts["b/status.txt"]]
     assert "Hush" not in "".join(texts.values())
     assert texts["b/timeline.log"].startswith("1970-01-01T00:00:01.000000Z n1 x: first\n")
     assert json.loads(texts["b/n1/inventory.json"])["pgha_backup"]["repository"] == "s3"

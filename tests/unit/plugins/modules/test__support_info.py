@@ -10,6 +10,7 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.node import support
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import harmless_log
 
 NOON = 1_700_049_600.0
 """2023-11-15 12:00 UTC."""
@@ -28,17 +29,53 @@ def test_a_stamp_without_a_year_is_never_in_the_future():
     assert time.localtime(at)[:3] == (2022, 12, 31)
 
 
-def test_rotated_logs_and_the_journal_are_read_without_the_arguments_of_modules(tmp_path, monkeypatch):
+def test_rotated_logs_are_read(tmp_path, monkeypatch):
     monkeypatch.setattr(support, "LOGS", f"{tmp_path}/*.log*")
+    monkeypatch.setattr(support, "CLUSTER_LOGS", "")
     now = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime())
-    (tmp_path / "pg.log.2.gz").write_bytes(gzip.compress(f"2001-01-01 00:00:00 UTC old\n{now} rotated\n".encode()))
-    records = [("pgha-agent", list(b"bytes")), ("ansible-copy", "Invoked with")]
-    journal = "\n".join(
-        json.dumps({"__REALTIME_TIMESTAMP": int(time.time() * 1e6), "SYSLOG_IDENTIFIER": source, "MESSAGE": message})
-        for source, message in records
-    )
-    found = support.logs(lambda *_argv, **_options: Completed(0, journal, ""), 1)
-    assert [entry[1:] for entry in found] == [("pgha-agent", "bytes"), ("pg", "rotated")]
+    text = f"2001-01-01 00:00:00 UTC LOG:  old\n{now} LOG:  shutting down\n"
+    (tmp_path / "pg.log.2.gz").write_bytes(gzip.compress(text.encode()))
+    found = support.logs(lambda *_argv, **_options: Completed(0, "", ""), 1)
+    assert [entry[1:] for entry in found] == [("pg", "LOG:  shutting down")]
+
+
+STAMP = "2023-11-15 12:00:00.250 UTC [7]"
+
+
+@pytest.mark.parametrize(
+    ("unit", "message", "kept"),
+    [
+        ("pgha-agent", list(b"bytes"), "bytes"),
+        ("pacemaker", "notice: Fencing node n1", "notice: Fencing node n1"),
+        ("shop", "order of Hush", None),
+        ("session-4", "ansible-copy Invoked with Hush", None),
+        ("pacemaker", "[5-2] #011VALUES ('Hush')", None),
+        ("pgha-site", "it failed: ERROR:  no Hush\nDETAIL:  Hush", "it failed: ERROR:  (withheld)"),
+        ("patroni", "2023-11-15 12:00:00,250 INFO: promoted", "2023-11-15 12:00:00,250 INFO: promoted"),
+        ("patroni", f"{STAMP} a@b STATEMENT:  SELECT 'LOG:  checkpoint starting: Hush'", None),
+        ("patroni", "ERROR: Hush')", None),
+        (
+            "pgha-pgbouncer",
+            f"{STAMP} WARNING C-0x55: shop/app@10.0.0.1:4 pooler error: unsupported startup parameter: a=Hush",
+            "[7] WARNING:  pooler error (withheld)",
+        ),
+        ("pgha-pgbouncer", f"{STAMP} LOG PAUSE command issued", "[7] LOG:  PAUSE command issued"),
+        ("pgha-pgpool", "2023-11-15 12:00:00.250: child pid 7: LOG:  statement: Hush", "pid 7 LOG:  (withheld)"),
+    ],
+)
+def test_the_journal_has_only_our_units_and_nothing_of_a_client(unit, message, kept):
+    record = {"__REALTIME_TIMESTAMP": 1, "_SYSTEMD_UNIT": f"{unit}.service", "MESSAGE": message}
+    assert [entry[2] for entry in support.journal_entries(json.dumps(record))] == [kept] * bool(kept)
+
+
+def test_the_journal_has_the_kernel_and_what_systemd_says_of_our_units():
+    records = [
+        {"_TRANSPORT": "kernel", "MESSAGE": "Out of memory"},
+        {"_PID": "1", "UNIT": "postgresql@15-main.service", "MESSAGE": "Started"},
+        {"_PID": "1", "UNIT": "shop.service", "MESSAGE": "Hush"},
+    ]
+    text = "\n".join(json.dumps({"__REALTIME_TIMESTAMP": 1, **record}) for record in records)
+    assert [entry[2] for entry in support.journal_entries(text)] == ["Out of memory", "Started"]
 
 
 def test_json_is_masked_by_key_and_a_link_is_not_followed(tmp_path, monkeypatch):
@@ -50,3 +87,10 @@ def test_json_is_masked_by_key_and_a_link_is_not_followed(tmp_path, monkeypatch)
     assert len(texts) == 1
     text = texts[0]
     assert "Hush" not in text and '"port": 1' in text
+
+
+def test_what_the_status_may_quote_of_a_log_is_withheld_from_the_bundle():
+    log = f"{STAMP} ANWEISUNG:  SELECT 'Hush\n\tHush'\n{STAMP} FATAL:  Hush\npostgres: cannot start\n"
+    quoted = harmless_log.quotable(log)
+    assert quoted == f"{STAMP} FATAL:  Hush\npostgres: cannot start"
+    assert "Hush" not in support.without_quotes(quoted)
