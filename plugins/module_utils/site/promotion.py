@@ -25,7 +25,7 @@ from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
 from ..postgres.wal.wal_extent import Extent
 from ..runtime.site_state import Phase, SiteState
-from . import assessment, protocol, received, source_stop
+from . import assessment, protocol, received, source_stop, text_indexes
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Answer
 from .repository import Repository
@@ -264,6 +264,7 @@ class Promotion:
         if state.phase is Phase.FINISHING:
             self.progress("ending recovery")
             self.standby.end_recovery(state)
+            lines += text_indexes.rebuild(config, self.standby, accept, self.progress)
             with config.locked():
                 config.store(state := replace(state, phase=Phase.PROMOTED))
         if state.phase is not Phase.PROMOTED:

@@ -27,7 +27,7 @@ from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
 from ..patroni.settings import slot_of
-from ..postgres import pgdata, server_log
+from ..postgres import harmless_log, pgdata, server_log
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import QUERY_SECONDS
@@ -50,6 +50,7 @@ UNIT = "pgha-standby.service"
 DISABLED = "subscriptions.txt"
 """The report on the subscriptions that the last end of recovery has disabled."""
 LONG_SECONDS = 86400.0
+LOG_CHARACTERS = 8192
 TIMEOUT = "15s"
 """For both ends of the stream. The cluster's own value suits a LAN."""
 DETAILS = """
@@ -211,7 +212,10 @@ class Standby:
 
     def log(self) -> str:
         """Return the last errors in its server log."""
-        return private_instance.errors_in(server_log.tail(Path(self._config.log_file))[-8192:])
+        end = server_log.tail(Path(self._config.log_file))
+        # A line that was cut may be part of a statement.
+        whole = end if len(end) <= LOG_CHARACTERS else end[-LOG_CHARACTERS:].partition("\n")[2]
+        return private_instance.errors_in(harmless_log.quotable(whole))
 
     def drop_slots(self) -> None:
         """Drop the slots from its time in a primary cluster, which would retain WAL up to their limit."""
@@ -229,6 +233,20 @@ class Standby:
         names += [site_slot(peer.name, number + 1) for number in range(len(peer.hosts)) if peer.kind == CLUSTER]
         slots.create(self.link, names)
 
+    def single_user(self, database: str, **further: object) -> list[str]:
+        """Return the command that runs the statements of its input, one on each line, and stops at an error."""
+        settings = {
+            "config_file": self.conf,
+            "recovery_min_apply_delay": 0,
+            "default_transaction_read_only": "off",
+            "exit_on_error": "on",
+            # From PostgreSQL 17 on, single-user mode also fails as a hot standby: "sinval slot is already in use".
+            "hot_standby": "off",
+            "search_path": "pg_catalog",
+        }
+        options = (word for name, value in {**settings, **further}.items() for word in ("-c", f"{name}={value}"))
+        return [*self.as_owner("postgres", "--single", *options), database]
+
     def end_recovery(self, state: SiteState, **further: str) -> None:
         """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable.
 
@@ -239,19 +257,8 @@ class Standby:
             if (data / "standby.signal").exists():
                 write_atomically(data / "recovery.signal", "", 0o600)
                 (data / "standby.signal").unlink()
-        settings = {
-            "config_file": self.conf,
-            "restore_command": "/bin/false",
-            "recovery_target_timeline": state.timeline,
-            "recovery_min_apply_delay": 0,
-            "default_transaction_read_only": "off",
-            "exit_on_error": "on",
-            # From PostgreSQL 17 on, single-user mode also fails as a hot standby: "sinval slot is already in use".
-            "hot_standby": "off",
-            "search_path": "pg_catalog",
-        }
-        options = (word for name, value in {**settings, **further}.items() for word in ("-c", f"{name}={value}"))
-        argv = [*self.as_owner("postgres", "--single", *options), "postgres"]
+        settings = {"restore_command": "/bin/false", "recovery_target_timeline": state.timeline, **further}
+        argv = self.single_user("postgres", **settings)
         role = quoted(config.peer.user)
         comment = f"COMMENT ON ROLE {role} IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
         script = comment + subscriptions.SCRIPT * (not state.lossless)

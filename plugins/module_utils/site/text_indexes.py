@@ -14,21 +14,37 @@ from __future__ import annotations
 import contextlib
 import functools
 import json
+import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
+from ..common.runner import run
+from ..common.text.sql import literal
 from ..common.unknown import Unknown
+from ..postgres.config.private_instance import errors_in
 from ..postgres.gateway import ask
-from . import collations, index_order
+from ..postgres.session import PINNED
+from . import collations, index_order, received
 from .compatibility import Rules, Use, difference
 from .config import SiteConfig
+from .standby import LONG_SECONDS, Standby
 
 RISK = "collation_mismatch"
 RECORD, PROGRESS = "collations.json", "collations.progress"
 ACCEPT = f"add -e pgha_accept={RISK}, and rebuild them after the promotion"
+REBUILD = """
+DO $rebuild$ #variable_conflict use_column
+DECLARE doubted text; BEGIN FOR doubted IN
+    SELECT DISTINCT index FROM ({dependents}) AS dependents (collid, oid, index, is_index)
+    WHERE is_index AND collid IN (
+        SELECT oid FROM pg_collation WHERE collcollate = {locale}
+        UNION SELECT 100 FROM pg_database WHERE datname = current_database() AND datcollate = {locale})
+LOOP EXECUTE 'REINDEX INDEX ' || doubted; END LOOP; END $rebuild$
+"""
+"""Only libc lacks versions."""
 
 
 @dataclass
@@ -137,7 +153,10 @@ def _judge(doubts: Sequence[Doubt], record: Record, scan: Callable[[Use], str]) 
             failures.append(f"{doubt}, and {failure}. To repair: {_repair(doubt.use)}.")
         else:
             record.in_order = sorted({*record.in_order, doubt.key})
-            later = "Later entries are unchecked: run verify_data.yml after the promotion"
+            later = (
+                "Later entries are unchecked, so a promotion rebuilds them before it takes clients. To shorten that "
+                f"outage, {ACCEPT}"
+            )
             warnings.append(f"{doubt}. Its indexes were in order when the deploy scanned them. {later}.")
     return failures, warnings
 
@@ -193,3 +212,29 @@ def before_promotion(config: SiteConfig, accept: Collection[str]) -> list[str]:
         scan = "run the deploy playbook with -e pgha_thorough=true, which checks them"
         raise PghaError(_refusal(config, failures), next_step=f"{scan}; or {ACCEPT}. {UNCHANGED}")
     return warnings
+
+
+def rebuild(
+    config: SiteConfig, standby: Standby, accept: Collection[str], progress: Callable[[str], None]
+) -> list[str]:
+    """Rebuild the indexes that only a scan has vouched for, after the end of recovery; return what was done.
+
+    The source may have misplaced entries since. A failure does not keep the site down.
+    """
+    record, lines = _record(config), []
+    if RISK in accept or not (keys := sorted({*record.in_order} - {*record.accepted})):
+        return []
+    own = received.control(config).system_identifier
+    settings = PINNED | {"exit_on_error": "on"}
+    dependents = re.sub(r"(?m)^ *--.*", "", collations.DEPENDENTS)
+    for system, database, _provider, locale, *_versions in map(json.loads, keys):
+        if str(system) != str(own):
+            continue
+        progress(f"rebuilding the text indexes in {database}")
+        script = REBUILD.format(dependents=dependents, locale=literal(locale)).replace("\n", " ")
+        done = run(standby.single_user(database, **settings), timeout=LONG_SECONDS, stdin=f"{script}\n")
+        failure = f"NOT REBUILT ({' '.join(errors_in(done.stderr).splitlines()[:1])}). Run REINDEX DATABASE"
+        lines.append(
+            f"In the database {database}, the indexes that use {locale} are {failure if done.rc else 'rebuilt'}."
+        )
+    return lines

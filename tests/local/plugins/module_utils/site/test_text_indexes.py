@@ -82,6 +82,20 @@ def test_a_copy_with_a_misordered_index_is_promoted_only_if_that_is_accepted(sit
     assert b.server.sql("REINDEX INDEX public.by_word", FOUND) == "2000"
 
 
+def test_entries_that_were_misplaced_after_the_scan_are_found_after_the_promotion(sites):
+    a, b = sites
+    a.server.sql(f"{WORDS} WITH NO DATA", INDEX, RELABEL)
+    assert "were in order" in "".join(b.copy()["warnings"])
+    a.server.sql(RELABEL.replace("en_US.utf8", "C"))
+    a.server.sql(f"INSERT INTO words {WORDS.partition(' AS ')[2]}", RELABEL, "INSERT INTO t VALUES (1)")
+    b.must_have(1)
+    assert int(b.server.sql(FOUND)) < 2000
+    stop(a, b)
+    lines = b.promotion().run(DISASTER)
+    assert b.server.sql(FOUND) == "2000", lines
+    assert "In the database postgres, the indexes that use en_US.utf8 are rebuilt." in lines
+
+
 @pytest.mark.parametrize("running", [True, False])
 def test_keeping_this_site_does_not_skip_the_check(running):
     with local_sites(kind=POSTGRESQL, catalog_user="") as (a, b):
@@ -102,7 +116,7 @@ def test_a_scan_counts_only_for_its_data_and_for_what_it_can_check(sites):
     a.server.sql(RELABEL)
     a.server.sql(WORDS, INDEX)
     assert "were in order" in "".join(b.copy()["warnings"])
-    assert "verify_data.yml" in "".join(text_indexes.before_promotion(b.config, []))
+    assert "a promotion rebuilds them" in "".join(text_indexes.before_promotion(b.config, []))
     record = b.config.file(text_indexes.RECORD)
     system = a.server.sql("SELECT system_identifier FROM pg_control_system()")
     version = a.server.sql("SELECT pg_database_collation_actual_version(5)")
