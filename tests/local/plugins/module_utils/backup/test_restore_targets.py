@@ -107,7 +107,7 @@ def test_a_time_before_setval_keeps_the_sequence(story):
 
 def test_a_time_before_drop_tablespace_keeps_the_tablespace(story):
     with restored(story, "DROP TABLESPACE far") as (copy, _said):
-        copy.sql("CREATE TABLE t () TABLESPACE far")
+        assert copy.sql("CREATE TABLE t TABLESPACE far AS SELECT 42", "TABLE t") == "42"
 
 
 def test_a_new_cluster_from_before_drop_database_has_it(story):

@@ -4,6 +4,7 @@
 """The loss of one repository leaves no gap in the other, and its own gap is filled afterwards."""
 
 import os
+import zipfile
 from dataclasses import replace
 from pathlib import Path
 
@@ -27,8 +28,12 @@ def archive_to_both(primary, config):
                     "repo1-cipher-pass=its own key\n")  # fmt: skip
     primary.must("/bin/mkdir", "main_second")
     as_owner(PgBackRest("main_second").must, "stanza-create")
-    program = place / "push.py"
-    program.write_text(f"{Path(push.__file__).read_text()}\nsys.exit(main(sys.argv[1:]))\n")
+    # PostgreSQL's user may be unable to read the project.
+    program = place / "push.pyz"
+    with zipfile.ZipFile(program, "w") as package:
+        package.writestr("__main__.py", "import sys, backup.push\nsys.exit(backup.push.main(sys.argv[1:]))\n")
+        for name in ("__init__.py", "push.py", "own_options.py"):
+            package.write(Path(push.__file__).with_name(name), f"backup/{name}")
     program.chmod(0o644)
     command = f"PGBACKREST_CONFIG={path} /usr/bin/python3 {program} %p {QUEUE_BYTES} {place}/main {place}/main_second"
     primary.sql(f"ALTER SYSTEM SET archive_command = '{command}'", "SELECT pg_reload_conf()")
