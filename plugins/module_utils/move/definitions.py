@@ -137,6 +137,7 @@ UNION ALL SELECT format('%s of the %s %s', aspect, type,
     UNION ALL SELECT tableoid, oid, 0, 'access list', {_acl("typacl", "'T'", "typowner")} FROM pg_type
     WHERE typtype IN ('d', 'e', 'r')
     UNION ALL SELECT classoid, objoid, objsubid, 'comment', {_exact("description")}::text FROM pg_description
+    WHERE classoid <> 'pg_extension'::regclass
     -- A restore looks some up again without a search path: those of NULLIF, IS DISTINCT FROM, CASE and USING.
     UNION ALL SELECT classid, objid, objsubid, 'choice of operators',
         string_agg(DISTINCT replace(refobjid::regoperator::text, '"', '') COLLATE "C", ',')

@@ -139,10 +139,15 @@ class Transfer:
     def run(self) -> None:
         """Copy it."""
         extensions, reordered = dict(self._extensions()), set(self.source.column(REORDERED, database=self.database))
+        # pg_dump tries to disable those of partitions by their old names.
+        internal = set(
+            self.source.column("SELECT oid::text FROM pg_trigger WHERE tgisinternal", database=self.database)
+        )
+        special = {"EXTENSION": {*extensions}, "TABLE": reordered, "FOREIGN": reordered, "TRIGGER": internal}
 
         def kind_of(entry: tuple[str, str, str]) -> str:
             _number, oid, word = entry
-            return word if oid in extensions or (oid in reordered and word in ("TABLE", "FOREIGN")) else ""
+            return word if oid in special.get(word, ()) else ""
 
         with tempfile.TemporaryDirectory() as directory:
             dump, exact = Path(directory, "dump"), Path(directory, "exact")
@@ -154,8 +159,8 @@ class Transfer:
                 if kind == "EXTENSION":
                     for _number, oid, _word in group:
                         self.copy.ask(extensions[oid], database=self.name, seconds=LONG_SECONDS)
-                elif kind:
+                elif kind in ("TABLE", "FOREIGN"):
                     self._restore_in_order(exact, [tables[oid] for _number, oid, _word in group])
-                else:
+                elif not kind:
                     self._restore(dump, [number for number, _oid, _word in group], on=self.copy)
         self._disable_triggers()

@@ -27,7 +27,9 @@ SCHEMA = (
     "CREATE TABLE loose (id int PRIMARY KEY REFERENCES balance, checked int); CREATE TYPE pair AS (a int, b int)",
     "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC",
     "CREATE PUBLICATION some_rows FOR TABLE loose WHERE (id > 0)",
-    "RESET ROLE; ALTER TABLE loose DISABLE TRIGGER ALL; CREATE PUBLICATION everything FOR ALL TABLES",
+    "CREATE TABLE parts (id int PRIMARY KEY REFERENCES balance) PARTITION BY RANGE (id)",
+    "CREATE TABLE part PARTITION OF parts DEFAULT; RESET ROLE; ALTER TABLE part DISABLE TRIGGER ALL",
+    "ALTER TABLE loose DISABLE TRIGGER ALL; CREATE PUBLICATION everything FOR ALL TABLES",
     'CREATE ROLE "system_user" SUPERUSER; GRANT "system_user" TO app',
     'SET ROLE "system_user"; CREATE EXTENSION postgres_fdw',
     'RESET ROLE; ALTER ROLE "system_user" NOSUPERUSER; CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw',
@@ -41,7 +43,7 @@ OBSERVED = (
     "SELECT pg_get_userbyid(proowner) FROM pg_proc WHERE proname IN ('citextin', 'postgres_fdw_handler') ORDER BY 1",
     "SELECT rolname, rolsuper, has_database_privilege(oid, 'shop', 'CREATE') FROM pg_roles "
     "WHERE rolname !~ '^pg' ORDER BY 1",
-    "BEGIN; INSERT INTO loose VALUES (99) RETURNING id; ROLLBACK",
+    "BEGIN; INSERT INTO loose VALUES (99); INSERT INTO parts VALUES (99) RETURNING id; ROLLBACK",
 )
 
 
