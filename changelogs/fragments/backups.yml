@@ -6,7 +6,8 @@ breaking_changes:
     room for those of 7 days, or set ``retention_full`` to 2 before the deploy.
   - >-
     pgha_backup - pgBackRest reads only the stanza's own file, and no ``[global]`` section of ``/etc/pgbackrest``. If such a section has encrypted
-    your repository, set ``encrypt`` and put its ``repo1-cipher-pass`` into the secrets file as ``backup_key`` before the deploy.
+    your repository, set ``encrypt`` and put its ``repo1-cipher-pass`` into the secrets file as ``backup_key`` before the deploy. Move its other
+    options, such as ``repo1-s3-kms-key-id`` or ``repo1-s3-role``, to the new key ``pgbackrest``.
 minor_changes:
   - find_transactions - ``pgha_search_limit`` sets the length of each list, a list says what it leaves out, and a line names every table.
 bugfixes:

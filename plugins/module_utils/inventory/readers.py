@@ -206,6 +206,20 @@ def texts(value: Any) -> Any:
     return spellings.mapping(value, spellings.text)
 
 
+def _option(value: Any) -> Any:
+    if isinstance(value, bool):
+        return "y" if value else "n"
+    return str(value) if isinstance(value, int) else spellings.text(value)
+
+
+def pgbackrest_options(value: Any) -> Any:
+    """Read options of pgBackRest, as in its file or on its command line."""
+    found = spellings.mapping(value, _option)
+    if not isinstance(found, Mapping):
+        return found
+    return {str(name).removeprefix("--").replace("_", "-"): one for name, one in found.items()}
+
+
 def rotated(value: Any) -> list[Any]:
     """Read the kinds of secret to rotate, in the singular or the plural."""
     return [f"{kind}s" if kind in ("password", "certificate") else kind for kind in risks(value)]

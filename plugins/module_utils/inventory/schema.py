@@ -568,6 +568,7 @@ _BACKUP_KEYS = (
     ("s3_secret", "str", "The secret key. Keep it in a vault."),
     ("s3_uri_style", "str", "`host`, or `path` for most servers other than AWS."),
     ("s3_ca_file", "path", "A file on the nodes with the endpoint's certificate authority."),
+    ("pgbackrest", "dict", "Further options of pgBackRest, such as `repo1-s3-kms-key-id` or `compress-level`."),
     ("second", "dict", "A [second repository](../guides/backups.md#a-second-repository), with the same keys."),
 )
 

@@ -75,7 +75,7 @@ def backup_layout(
     hosts = {one["name"]: one for one in topology["hosts"]}
     port, is_node = backup["port"], name in topology["database"]
     keeper = topology["backup"] if backup["repository"] == "host" else None
-    options: dict[str, Any] = {**COMMON, "process-max": backup["processes"]}
+    options: dict[str, Any] = {**COMMON, **backup.get("pgbackrest", {}), "process-max": backup["processes"]}
     # In /tmp, the first user of pgBackRest would own the directory.
     options["lock-path"] = str(STATE_DIRECTORY / cluster / "lock")
     options |= _remote("repo1", hosts[keeper], port, cluster) if keeper and is_node else _repository(backup)

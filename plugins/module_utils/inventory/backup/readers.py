@@ -67,6 +67,7 @@ def _repository(value: Any, defaults: Mapping[str, Any]) -> Any:
         archive_queue_max=lambda size: AUTO if spellings.keyword(size) == AUTO else sizes.size(size),
         s3_endpoint=_endpoint,
         s3_bucket=_bucket,
+        pgbackrest=readers.pgbackrest_options,
     )
     if not found or not isinstance(found, Mapping):
         return found

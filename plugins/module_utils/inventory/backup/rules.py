@@ -41,6 +41,23 @@ _S3 = {
     "s3_secret": (r"[ -~]+", "one line of text"),
     "s3_ca_file": (_PATH.pattern, "the absolute path of a file on the nodes"),
 }
+_FURTHER_OPTIONS = re.compile(
+    r"compress-[a-z-]+|log-(level-file|path|subprocess)|(io|db|protocol|archive)-timeout|buffer-size|tcp-keep-alive-[a-z]+"
+    r"|repo1-(block|bundle[a-z-]*|s3-(kms-key-id|role|token|sse-customer-key|requester-pays)"
+    r"|storage-(ca-path|host|port|tag|upload-chunk-size|verify-tls))"
+)
+"""Those that change neither what a backup holds, nor where it is and how long it is kept."""
+
+
+def _further(options: Any) -> Iterator[tuple[str, str]]:
+    if not isinstance(options, Mapping):
+        yield "pgbackrest", "must be a mapping of pgBackRest's options"
+        return
+    for name, value in options.items():
+        if not _FURTHER_OPTIONS.fullmatch(name):
+            yield "pgbackrest", f"cannot set {name!r}; see docs/guides/backups.md for the options that it can set"
+        elif not isinstance(value, str) or not re.fullmatch(r"[ -~]+", value):
+            yield f"pgbackrest.{name}", "must be one line of text"
 
 
 def _s3(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
@@ -117,7 +134,10 @@ def backup_problems(inventory: Inventory) -> Iterator[Problem]:
         return
     taken = [*TAKEN, inventory.values["health_port"]]
     for where, one in zip(("pgha_backup", "pgha_backup.second"), repositories(backup), strict=False):
-        yield from (Problem(f"{where}.{key}", what) for key, what in (*_keys(one), *_s3(one)))
+        yield from (
+            Problem(f"{where}.{key}", what)
+            for key, what in (*_keys(one), *_s3(one), *_further(one.get("pgbackrest", {})))
+        )
         if one["port"] in taken:
             yield Problem(f"{where}.port", f"{one['port']} is used by another service of the cluster")
         taken.append(one["port"])

@@ -9,7 +9,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 from typing import Any
 
 from ...common.text import spellings
@@ -32,25 +31,12 @@ def _hosts(value: Any) -> list[Any]:
     return [spellings.keyword(host) for host in readers.host_list(value)]
 
 
-def _option(value: Any) -> Any:
-    if isinstance(value, bool):
-        return "y" if value else "n"
-    return str(value) if isinstance(value, int) else spellings.text(value)
-
-
-def _options(value: Any) -> Any:
-    found = spellings.mapping(value, _option)
-    if not isinstance(found, Mapping):
-        return found
-    return {str(name).removeprefix("--").replace("_", "-"): one for name, one in found.items()}
-
-
 def copy_of(value: Any) -> Any:
     """Read the source of a copy; an empty mapping if there is none."""
     if spellings.boolean(value) is False:
         return {}
     texts = dict.fromkeys(("stanza", "restore_to", "restore_point"), lambda one: str(spellings.text(one)))
-    return readers.fields(value, **texts, pgbackrest=_options)
+    return readers.fields(value, **texts, pgbackrest=readers.pgbackrest_options)
 
 
 def peer(value: Any) -> Any:
@@ -66,6 +52,6 @@ def peer(value: Any) -> Any:
         hosts=_hosts,
         port=spellings.integer,
         networks=readers.network_list,
-        pgbackrest=_options,
+        pgbackrest=readers.pgbackrest_options,
         apply_delay=_delay,
     )

@@ -68,6 +68,8 @@ def test_spellings_give_the_same_settings(written, clean):
         ({**DIRECTORY, "s3_bucket": "b"}, "only to the repository s3"),
         ({**S3, "s3_endpoint": "http://s3"}, "only HTTPS"),
         ({**S3, "s3_key": "k"}, "go together"),
+        ({**S3, "pgbackrest": {"repo1-retention-archive": 1}}, "cannot set 'repo1-retention-archive'"),
+        ({**S3, "pgbackrest": {"repo1-s3-token": "hidden\nexclude=base"}}, "one line"),
         ({**S3, "s3_key": "k", "s3_secret": "hidden\nx"}, "one line"),
     ],
 )
@@ -168,6 +170,13 @@ def test_without_one_each_node_is_pg1_and_reaches_the_others():
     options = layout(S3, "n2")["options"]
     assert (options["pg1-path"], options["pg2-host"], options["repo1-s3-key-type"]) == ("/data/n2", "10.0.0.1", "auto")
     assert "pg1-host" not in options
+
+
+def test_further_options_are_added_and_replace_ours():
+    written = {**S3, "pgbackrest": {"--Compress_Type": "lz4", "repo1-block": True, "repo1-s3-kms-key-id": "k"}}
+    assert not problems(written)
+    expected = {"compress-type": "lz4", "repo1-block": "y", "repo1-s3-kms-key-id": "k"}
+    assert expected.items() <= layout(written, "n2")["options"].items()
 
 
 def test_a_standby_cannot_be_built_from_a_repository_that_is_not_declared():
