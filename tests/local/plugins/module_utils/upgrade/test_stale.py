@@ -95,8 +95,9 @@ def test_no_lookup_misses_a_row_at_any_time(old):
     as_owner(switch.switch_data, upgrade)
 
     def must_find_both_rows():
-        queries = (f'SELECT count(*) FROM "100%" WHERE {lookup}' for lookup in LOOKUPS)
-        found = new.sql("SET enable_seqscan = off; SET enable_indexscan = off", *queries, database="shop").split()
+        # With count(*), PostgreSQL could read all of another index instead.
+        queries = (f'SELECT count(ctid) FROM "100%" WHERE {lookup}' for lookup in LOOKUPS)
+        found = new.sql("SET enable_seqscan = off", *queries, database="shop").split()
         # Before 18, text search and pg_trgm fold case by LC_CTYPE.
         assert set(found if new.version >= 18 else found[3:]) == {"2"}, " ".join(found)
 
