@@ -1,7 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Gets a database, or some of its tables, back from the backups while the cluster keeps running. It recovers a private copy, delivers
-# the data into a new database or a dump file, and removes the copy. Nothing is overwritten. With --check it only shows the plan.
+# the data into a new database or a dump file, and removes the copy. Nothing is overwritten. For tables it writes a script
+# that puts them back. With --check it only shows the plan.
 #
 #   ansible-playbook -i <inventory> playbooks/recover_data.yml -e pgha_recover_database=shop
 #     [-e pgha_recover_tables=orders,items] [-e pgha_recover_schemas=billing]

@@ -51,7 +51,7 @@ FROM pg_database JOIN pg_tablespace AS t ON t.oid = dattablespace WHERE datname 
 """
 TABLESPACES = "SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace"
 WAL_LIMIT = "SELECT pg_size_bytes(current_setting('max_wal_size'))"
-SPARE_SCHEMA = "pgha_rows"
+SPARE_SCHEMA = "recovered_as_text"
 CLOSE = """
 UPDATE pg_database SET datconnlimit = 0, datistemplate = false WHERE datname = '{0}';
 ALTER DATABASE {0} OWNER TO postgres

@@ -369,6 +369,7 @@ class Script:
             "\nCOMMIT;",
             r"\echo The rows are back. After an error below, a constraint stays NOT VALID or a view stays empty.",
             r"\set ON_ERROR_STOP off",
+            r"\out /dev/null",
             *_section("Validations and materialized views", [*self._after_commit(wanted), *self._validations()]),
             *_section("What existing tables have lost", self._optional()),
         ]
