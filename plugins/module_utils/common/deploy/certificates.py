@@ -57,6 +57,7 @@ def sign(public_key: str, wanted: Mapping[str, Any]) -> str:
     """Return a certificate from the first authority in ``ca_certificate``."""
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.x509.oid import ExtendedKeyUsageOID
 
     authority = x509.load_pem_x509_certificates(wanted["ca_certificate"].encode())[0]
     signer = _private_key(wanted["ca_key"].encode())
@@ -77,7 +78,7 @@ def sign(public_key: str, wanted: Mapping[str, Any]) -> str:
     )
     if wanted.get("server_only"):
         # etcd, ZooKeeper, Patroni, pgBackRest and PostgreSQL take any other certificate of the authority for a login.
-        builder = builder.add_extension(x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
+        builder = builder.add_extension(x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
     # An Edwards key has a fixed size and its own hash.
     certificate = builder.sign(signer, hashes.SHA256() if hasattr(signer, "key_size") else None)
     return certificate.public_bytes(serialization.Encoding.PEM).decode()
