@@ -48,6 +48,10 @@
       when:
         - __pgha_is_deploy | default(false) and 'pgbouncer' in pgha_config.local_proxies
         - "'pool_mode' not in pgha_config.proxies.pgbouncer.settings"
+        # A new cluster has inherited nothing.
+        - >-
+          pgha_topology.database | map('extract', hostvars, ['stack_' ~ pgha_config.stack ~ '_discovered', 'postgres', 'role'])
+          | reject('eq', 'none') | list | length > 0
       block:
         - name: Read the pool mode of PgBouncer
           pgha.cluster.proxy_info:
