@@ -7,6 +7,7 @@ import os
 import subprocess
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import inherited
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
@@ -29,7 +30,7 @@ def test_a_clone_and_a_later_node_answer_like_the_adopted_server(tmp_path):
     role = {"ansible.builtin.include_role": {"name": "pgha.cluster.postgresql", "tasks_from": "sizing"}}
     tasks = [
         {**role, "vars": {"postgresql_sizing": {"adopted": "n1"}}},
-        {"ansible.builtin.file": {"path": str(tmp_path / "n3/conf.d/00-pgha-inherited.conf"), "state": "absent"}},
+        {"ansible.builtin.file": {"path": str(tmp_path / "n3" / inherited.FILE), "state": "absent"}},
         role,
         # No server runs that a handler could reload.
         {"ansible.builtin.meta": "end_play"},
@@ -46,3 +47,9 @@ def test_a_clone_and_a_later_node_answer_like_the_adopted_server(tmp_path):
                 for name in SHOWN
             }
             assert shown == SHOWN
+
+
+def test_a_value_of_alter_system_is_not_inherited_because_it_could_not_be_reset(tmp_path):
+    (tmp_path / "postgresql.conf").write_text("timezone = 'Asia/Tokyo'\n")
+    (tmp_path / "postgresql.auto.conf").write_text("timezone = 'UTC'\nsearch_path = 'a'\n")
+    assert inherited.of_adopted(tmp_path).splitlines()[1:] == ["timezone = 'Asia/Tokyo'"]
