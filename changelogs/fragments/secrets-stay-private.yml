@@ -25,3 +25,6 @@ breaking_changes:
     Check with ``git log --all -- '*secrets.yml*'`` whether a plain secrets file was committed. Git goes on tracking such a file, and its
     keys are known to whoever can read the repository. In a script, drop an ``ansible-vault encrypt`` of the secrets file that follows a
     deploy with a vault password: it fails, because the file is encrypted already.
+  - >-
+    Patroni's REST API needs a client certificate for reading too, because it shows the settings to anyone who can reach it. Point your own
+    checks at the health endpoints on port 8008.

@@ -44,7 +44,7 @@ def test_only_a_member_may_change_the_cluster(clients):
     member, other = primary.addresses["public"], primary.addresses["replication"]
     target = {"address": member, "scope": clients.name}
     assert python(primary, REST, identity=NODE, source=member, **target) == "200"
-    assert python(primary, REST, identity="", source=member, **target) == "403"
+    assert python(primary, REST, identity="", source=member, **target) == "", "TLS refuses it"
     # Locally, because the firewall drops a request from any other host before Patroni can check its address.
     assert python(primary, REST, identity=NODE, source=other, **target) == "403"
     assert python(primary, ZNODE, identity=NODE, **target) == primary.name
