@@ -207,9 +207,8 @@ def _there_and_back(job: Job, source: Side, old: Side, new: Side) -> Iterator[Ob
     ]:
         yield from rejected
         return
-    job = replace(
-        job, own=new, accept=ANYTHING, directories=(), say=lambda text, say=job.say: say(f"rehearsal: {text}")
-    )
+    say = job.say
+    job = replace(job, own=new, accept=ANYTHING, directories=(), say=lambda text: say(f"rehearsal: {text}"))
     follow.follow(job, old, new)
     switch.switch(job, old, new, switch.compare(job, old, new))
     for database in databases:

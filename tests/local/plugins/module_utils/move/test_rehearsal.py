@@ -5,10 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal, stream
+from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal, row_checks, stream
 from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with, refusal
 
 HELPERS = (
@@ -72,6 +73,14 @@ def test_rows_and_objects_that_the_copy_would_reject_are_named_before_anything_c
             assert text in said.replace('"_RETURN"', "_RETURN"), said
         assert "public.sound" not in said
         assert (state_of(pair.old), state_of(pair.new)) == before
+
+
+def test_only_the_tables_whose_checks_may_answer_differently_are_read():
+    tidy = "CREATE TABLE tidy (word text CHECK (length(word) < 9)); CREATE INDEX ON tidy (lower(word))"
+    with pair_with(tidy, *SOUND) as pair, contextlib.closing(pair.move().peer) as source:
+        said = []
+        assert not [*row_checks.failures(source, "shop", said.append)]
+        assert said == ["shop: checking the rows of public.sound"]
 
 
 def test_what_only_the_move_itself_shows_is_named():

@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.move import definitions, shared_objects
+from ansible_collections.pgha.cluster.plugins.module_utils.move import definitions, schema, shared_objects
 from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with
 
 SCHEMA = (
@@ -65,6 +65,11 @@ def sides_of(pair):
     move = pair.move()
     with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
         yield source, copy
+
+
+def test_only_the_children_that_need_it_are_created_in_the_other_way(pair):
+    names = f"SELECT oid::oid::regclass FROM ({schema.REORDERED}) AS one ORDER BY 1"
+    assert pair.old.sql(names, database="shop").split() == ["child", "grandchild"]
 
 
 def test_a_version_with_other_keywords_is_no_difference(pair):
