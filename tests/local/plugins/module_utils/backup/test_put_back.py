@@ -68,9 +68,9 @@ CREATE FUNCTION known(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 IN (TABLE z_c
 CREATE TABLE a_uses (n int CHECK (known(n))); INSERT INTO a_uses VALUES (1);
 CREATE TABLE twins AS SELECT generate_series(1, 2) AS n; CREATE FUNCTION once(int) RETURNS int IMMUTABLE RETURN $1;
 CREATE UNIQUE INDEX twins_once ON twins (once(n)); CREATE OR REPLACE FUNCTION once(int) RETURNS int IMMUTABLE RETURN 0;
-CREATE TABLE nulls (n int, note text); INSERT INTO nulls VALUES (NULL, 'secret');
+CREATE TABLE tight (n int, note varchar); INSERT INTO tight VALUES (NULL, 'secret');
 CREATE MATERIALIZED VIEW days AS SELECT date '2020-03-01'::text AS day, timestamptz '2020-01-01 23:00Z'::date::text;
-RESET ROLE; UPDATE pg_attribute SET attnotnull = true WHERE attrelid = 'nulls'::regclass AND attname = 'n';
+RESET ROLE; UPDATE pg_attribute SET atttypmod = 5 WHERE attrelid = 'tight'::regclass AND attname = 'note';
 """
 
 
@@ -240,10 +240,10 @@ def test_rows_are_delivered_whatever_cannot_be_rebuilt(site):
     said = site.recover(name, "SELECT")
     assert sorted(re.findall(r"FAILED: (?:the check |INDEX |TABLE DATA )?(\w+)", said)) == [
         "future_check",
-        "nulls",
+        "tight",
         "twins_once",
     ], said
-    spare = re.search(r"public.nulls are in (\S+), as text", said)[1]
+    spare = re.search(r"public.tight are in (\S+), as text", said)[1]
     rows = site.in_copy(
         "TABLE keyed", "TABLE a_uses", "SELECT count(*) FROM due, twins", f"TABLE {spare}", "TABLE days"
     )
