@@ -35,7 +35,7 @@ def test_a_caller_cannot_modify_a_default() -> None:
 
 def test_the_risks_are_those_that_the_operations_accept() -> None:
     own = {"restart", "collation_mismatch", "subscription_reset", "source_down", "node_down", DATA_LOSS}
-    own |= {"new_passwords", "new_keys", "peer_data_loss"}
+    own |= {"new_passwords", "new_keys", "unencrypted_drbd", "peer_data_loss"}
     own |= {"ddl_freeze", "replica_identity_full", "left_behind", "copy_again", "unprotected"}
     assert set(VARIABLES["accept"].choices) == ACCEPTABLE | own
 
