@@ -87,8 +87,8 @@ def test_the_subscription_is_copied_again_as_the_guide_says(application):
     application.office.must_deliver(application.ask_legacy)
 
 
-def test_crash(application):
-    steps.must_survive_crash(application)
+def test_power_cut(application):
+    steps.must_survive_power_cut(application)
 
 
 def test_verify_backup(application):

@@ -65,8 +65,8 @@ def test_the_backup_of_the_release_is_restorable(application):
     steps.must_not_interrupt(application, "verify_backup")
 
 
-def test_crash(application):
-    steps.must_survive_crash(application)
+def test_power_cut(application):
+    steps.must_survive_power_cut(application)
 
 
 @pytest.mark.parametrize("entry", steps.ENTRIES)
