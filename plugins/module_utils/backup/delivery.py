@@ -112,12 +112,11 @@ class Loaded(NamedTuple):
     """One complete dump.
 
     :ivar warnings: those of pg_dump.
-    :ivar moved: as in :class:`Source`.
     """
 
     lines: list[str]
     warnings: str
-    moved: Mapping[str, str]
+    source: Source
 
 
 class Delivered(NamedTuple):
@@ -220,7 +219,7 @@ class Delivery:
                 raise DumpError(f"pg_dump failed. {UNTOUCHED}", said="\n".join(lines))
             os.link(draft.name, self.file)
         sync(directory)
-        return Loaded([], "\n".join(lines), {})
+        return Loaded([], "\n".join(lines), Source(self.config, "", self.file))
 
     def _budget(self, sizes: Sequence[tuple[str, int]]) -> bool:
         """Return whether the live cluster has all of these tablespaces. If not, everything goes to the default one."""
@@ -378,7 +377,8 @@ class Delivery:
                         ],
                     ).values()
                     lines += self._try(draft, steps.last).values()
-        return Loaded([*lines, *closed], warnings, moved)
+        source = Source(self.config, self.database, "", moved, [failure.oid for failure in failures])
+        return Loaded([*lines, *closed], warnings, source)
 
     def _despite_damage(self, own: Path, database: str, attempt: Callable[[], Loaded]) -> Loaded:
         """Repeat a dump without the rows that it could not read. It skips a damaged page by itself, with a warning."""
@@ -434,13 +434,13 @@ class Delivery:
         if self.file:
             rows = sum(size for _name, index, size in sizes if not index)
             loaded = self._despite_damage(own, dumped, lambda: self._to_file(dump, environment, rows))
-            return Delivered(loaded.lines, Source(self.config, "", self.file, {}), [])
+            return Delivered(loaded.lines, loaded.source, [])
         complete = self._budget([(name, size) for name, _index, size in sizes])
         options, opening = [] if complete else ["--no-tablespaces"], self._close(own, database)
-        lines, _warnings, moved = self._despite_damage(
+        lines, _warnings, source = self._despite_damage(
             own, dumped, lambda: self._to_database(own, dump, environment, steps, options)
         )
         if not complete:
             lines.append("A tablespace no longer exists, so everything is in the default one.")
         advice = f"Only superusers can connect to {self.database}. To open it with the privileges of that time, run:"
-        return Delivered(lines, Source(self.config, self.database, "", moved), [f"{advice} {opening}"])
+        return Delivered(lines, source, [f"{advice} {opening}"])

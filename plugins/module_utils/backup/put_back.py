@@ -171,9 +171,10 @@ class Definitions:
         return [self._names[entry.number] for entry in entries if entry.number in self._names]
 
     def split_off(self, entries: Sequence[Entry], oids: Collection[int]) -> tuple[list[Entry], list[Entry]]:
-        """Return the other entries, and those for these constraints with their comments."""
+        """Return the other entries, and those for these keys and indexes, with what depends on them."""
         apart = reachable(
-            (one.number for one in entries if one.is_a("FK") and one.oid in oids), self._users.__getitem__
+            (one.number for one in entries if one.is_a("FK", "INDEX", "CONSTRAINT") and one.oid in oids),
+            self._users.__getitem__,
         )
         return [one for one in entries if one.number not in apart], [one for one in entries if one.number in apart]
 
@@ -188,7 +189,7 @@ class Script:
         self._dump, self._copy, self._choice, self._postponed = dump, copy, choice, postponed
         self._definitions = definitions = Definitions(dump, copy, live, choice)
         self._new, self._merge = definitions.objects(definitions.wanted), rows.Merge(copy, live)
-        self._parts = list[str | Load]()
+        self._large_objects = list[str | Load]()
         self._loads, self._analyzed, self._sequences = list[Load](), list[str](), list[str]()
         self._lifted = {when: dict[Constraint, None]() for when in ("first", "before the tables", "last")}
         places = "SELECT spcname FROM pg_tablespace"
@@ -209,8 +210,10 @@ class Script:
             for step in postponed.resets
             if step.on in choice.needed and copy.column("SELECT %s::regprocedure::text", step.on[1])[0] in plain
         ]
-        self._partitioned_keys = set(copy.column(KEYS_OF_PARTITIONED))
+        # What may fail comes after the commit. These keys cannot be NOT VALID.
+        self._doubtful = set(copy.column(KEYS_OF_PARTITIONED))
         self._live_objects = set(live.column("SELECT oid FROM pg_largeobject_metadata"))
+        self._validations = [self._validation(one) for one in self._constraints() if one.valid]
         self._note_omissions()
 
     def _plan_relations(self, live: Database) -> None:
@@ -273,7 +276,7 @@ class Script:
             "Only with -v definitions=on it creates": definitions.names(definitions.optional),
             "NOT PUT BACK, for lack of a table that was not chosen, are": definitions.names(definitions.blocked),
             "NOT PUT BACK are other missing functions, which a trigger may call": definitions.names(functions),
-            "A DELETE has also changed these tables, which were not chosen": copy.column(
+            "A DELETE may also have changed these tables, which were not chosen": copy.column(
                 CASCADES, list(self._merged), whole
             ),
             "Run ALTER SUBSCRIPTION ... REFRESH PUBLICATION afterwards for": copy.column(SUBSCRIBED, new),
@@ -289,27 +292,23 @@ class Script:
 
     def _after_commit(self, entries: Sequence[Entry]) -> list[str]:
         postponed = self._postponed
-        late = self._definitions.split_off(entries, self._partitioned_keys)[1]
+        late = self._definitions.split_off(entries, self._doubtful)[1]
         steps = self._steps([*postponed.checks, *postponed.keys, *postponed.refreshes], entries)
         return [self._statements(late), *(f"BEGIN;\n{sql}\nCOMMIT;" for sql in steps)]
 
-    def _validations(self) -> list[str]:
-        settings = self._postponed.settings
-        return [
-            f"BEGIN;\n{with_settings(settings(one.owner), f'ALTER {one.of} VALIDATE CONSTRAINT {one.name};')}\nCOMMIT;"
-            for one in self._constraints()
-            if one.valid
-        ]
+    def _validation(self, constraint: Constraint) -> str:
+        validate = f"ALTER {constraint.of} VALIDATE CONSTRAINT {constraint.name};"
+        return f"BEGIN;\n{with_settings(self._postponed.settings(constraint.owner), validate)}\nCOMMIT;"
 
     def _optional(self) -> list[str]:
         entries = self._definitions.optional
-        early = self._statements(self._definitions.split_off(entries, self._partitioned_keys)[0])
+        early = self._statements(self._definitions.split_off(entries, self._doubtful)[0])
         resets = self._steps(self._postponed.resets, entries)
         return [r"\if :definitions", early, *resets, *self._after_commit(entries), r"\endif"] if entries else []
 
-    def _transaction(self, large_objects: Sequence[str | Load]) -> list[str | Load]:
+    def _transaction(self) -> list[str | Load]:
         postponed, wanted = self._postponed, self._definitions.wanted
-        entries = self._definitions.split_off(wanted, self._partitioned_keys)[0]
+        entries = self._definitions.split_off(wanted, self._doubtful)[0]
         # A partition that is attached late gets no second set of indexes, and its parent is locked briefly.
         rest = [one for one in entries if one.is_a("TABLE ATTACH")] + [
             one for one in entries if one.is_a(*AFTER_THE_ROWS)
@@ -331,7 +330,7 @@ class Script:
             ),
             *_section("Missing objects", [*lifts["before the tables"], self._statements(tables)]),
             *_section("Their rows and indexes", [*self._loads, self._statements(indexes), *self._analyzed]),
-            *_section("Missing large objects", large_objects),
+            *_section("Missing large objects", self._large_objects),
             *_section("Existing tables get their rows", [*lifts["last"], *self._merge.statements()]),
             *_section("Partitions, foreign keys, triggers and privileges", [self._statements(rest), *self._defaults]),
             *_section("Lifted constraints", [one.add() for one in self._constraints()]),
@@ -349,33 +348,35 @@ class Script:
 
     def finish(self, *, from_file: bool) -> None:
         """Complete it with the large objects that the pruned copy has kept."""
-        copy, wanted = self._copy, self._definitions.wanted
-        lost = set(copy.column("SELECT oid FROM pg_largeobject_metadata")) - self._live_objects
+        lost = set(self._copy.column("SELECT oid FROM pg_largeobject_metadata")) - self._live_objects
         if lost and from_file:
             self.notes.append(f"NOT PUT BACK from a file are {len(lost)} missing large objects.")
+        elif lost:
+            self._large_objects = rows.large_objects()
+
+    def content(self, title: str, source: Source) -> bytes:
+        """Return the file. The copy may be closed by now."""
+        copy, wanted = self._copy, self._definitions.wanted
+        self._doubtful |= set(source.failed)
         plan = [
             *said("It creates", self._definitions.names(wanted)),
             *said("It adds the missing rows to", list(self._merged.values())),
         ]
-        self._parts = [
-            comment("\n".join([USAGE, "", *plan, *self.notes])),
+        parts = [
+            comment("\n".join([copy.stored(title), USAGE, "", *plan, *self.notes])),
             r"\set ON_ERROR_STOP on",
             r"\set QUIET on",
             *(f"\\if :{{?{name}}}\n\\else\n\\set {name} off\n\\endif" for name in ("changed_rows", "definitions")),
             rf"\connect -reuse-previous=on {rows.uri(copy.name)}",
             *(f"SET {name} = {value};" for name, value in {"client_encoding": copy.encoding, **SESSION}.items()),
             "BEGIN;",
-            *self._transaction(rows.large_objects() if lost and not from_file else []),
+            *self._transaction(),
             "\nCOMMIT;",
-            r"\echo The rows are back. After an error below, a constraint stays NOT VALID or a view stays empty.",
+            r"\echo The rows are back. After an error below, that object is NOT VALID, missing or empty.",
             r"\set ON_ERROR_STOP off",
             r"\out /dev/null",
-            *_section("Validations and materialized views", [*self._after_commit(wanted), *self._validations()]),
+            *_section("Validations and materialized views", [*self._after_commit(wanted), *self._validations]),
             *_section("What existing tables have lost", self._optional()),
         ]
-
-    def content(self, title: str, source: Source) -> bytes:
-        """Return the file."""
-        copy = self._copy
-        lines = (source.statement(part, copy) if isinstance(part, Load) else part for part in self._parts)
-        return "\n".join([comment(copy.stored(title)), *lines, ""]).encode(copy.codec)
+        lines = (source.statement(part, copy) if isinstance(part, Load) else part for part in parts)
+        return "\n".join([*lines, ""]).encode(copy.codec)

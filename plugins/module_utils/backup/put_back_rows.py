@@ -118,12 +118,14 @@ class Source:
     """Where the rows have been delivered: to ``file``, or else to ``database``.
 
     :ivar moved: the tables whose rows are in another one there.
+    :ivar failed: the OIDs of the objects that could not be created there.
     """
 
     config: BackupConfig
     database: str
     file: str
-    moved: Mapping[str, str]
+    moved: Mapping[str, str] = field(default_factory=dict)
+    failed: Sequence[int] = ()
 
     def statement(self, load: Load, copy: Database) -> str:
         """Return the COPY. The server runs its program as postgres."""

@@ -250,8 +250,9 @@ def test_rows_are_delivered_whatever_cannot_be_rebuilt(site):
     assert rows.split() == ["1|2", "1", "2", "|secret", "01.03.2020|02.01.2020"]
     assert "secret" not in said
 
-    site.recover(name, "DROP TABLE keyed, a_uses; DELETE FROM due", "keyed", "a_uses", "due")
-    assert len(site.put_back()[1]) == 1
+    site.recover(name, "DROP TABLE keyed, a_uses, twins; DELETE FROM due", "keyed", "a_uses", "twins", "due")
+    assert [re.search("twins_once|future", error)[0] for error in site.put_back()[1]] == ["twins_once", "future"]
+    assert site.server.sql("SELECT count(*) FROM twins", database=name) == "2"
     plain = "SELECT count(*) FROM pg_proc WHERE oid >= 16384 AND proconfig IS NOT NULL"
     assert site.server.sql("SELECT n, twice FROM keyed NATURAL JOIN a_uses, due", plain, database=name) == "1|2\n0"
 
