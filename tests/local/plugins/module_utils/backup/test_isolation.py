@@ -87,7 +87,7 @@ def test_a_dump_stays_closed_until_the_statements_of_the_guide_open_it(servers):
     copy.sql("CREATE DATABASE opened")
     copy.must("psql", "-v", "ON_ERROR_STOP=1", "-d", "opened", "--file=dump")
     assert CLOSED in copy.spawn("psql", "-d", "opened", "-c", "TABLE live").communicate()[1]
-    (recipe,) = re.findall(r"(?s)```sql\n(ALTER SERVER .*?)```", GUIDE.read_text())
+    (recipe,) = re.findall(r"(?s)```psql\n(ALTER SERVER .*?)```", GUIDE.read_text())
     production.sql("CREATE DATABASE staging")
     production.sql("CREATE TABLE live AS SELECT 2 AS n", database="staging")
     (copy.directory / "open.sql").write_text(
