@@ -232,7 +232,7 @@ def follow(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None
     todo = plan(job, source, copy, rehearse)
     first = source.record.tentative or not {*todo} <= {*source.record.databases}
     try:
-        result = _copy(job, source, copy, todo)
+        changed, finished = _copy(job, source, copy, todo)
     except PghaError as failed:
         if not first:
             raise
@@ -244,7 +244,7 @@ def follow(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None
         raise PghaError(f"{state} {failed.message}", said=failed.said, next_step=failed.next_step) from failed
     if first:
         source.note(tentative=[])
-    return result
+    return shared_objects.carry_over(source, copy, source.databases(), job.own_roles) or changed, finished
 
 
 def _copy(job: Job, source: Side, copy: Side, todo: Sequence[str]) -> tuple[bool, list[str]]:
@@ -265,5 +265,4 @@ def _copy(job: Job, source: Side, copy: Side, todo: Sequence[str]) -> tuple[bool
             changed = True
         if database in finished:
             _wait_copied(job, source, copy, database)
-    changed |= shared_objects.carry_over(source, copy, source.databases(), job.own_roles)
     return changed or bool(finished), finished
