@@ -94,7 +94,7 @@ def test_a_dropped_table_is_found_after_a_failover(cluster, application, mistake
     application.ask("DELETE FROM invoices WHERE region = 9")
     mistake |= {"rows": application.ask(ROWS), "time": now()}
     application.ask("DROP TABLE invoices")
-    steps.must_survive_crash(application)
+    steps.must_survive_power_cut(application)
     found = " ".join(cluster.playbooks.must("find_transactions", pgha_search_from=since).output.split())
     assert re.search(r"deleted \d{5} rows of public.invoices in shop", found), found[-3000:]
     mistake["before"] = re.search(r"transaction (\d+) dropped public.invoices in shop", found)[1]
