@@ -150,7 +150,11 @@ WHERE id >= {FIRST_OID} AND coalesce(schema, '') !~ '^(pg_temp|pg_toast|informat
     AND identity !~ '(^| )"?(pg_temp|{ROLE})'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = catalog AND objid = id AND (deptype = 'e'
         OR deptype = 'i' AND aspect = 'definition'))
-UNION ALL SELECT 'extension ' || quote_ident(extname), extnamespace::regnamespace::text, extversion FROM pg_extension
+UNION ALL SELECT 'extension ' || quote_ident(extname), coalesce((
+    -- Its schema matters only to the objects that are in it.
+    SELECT nspname FROM pg_namespace AS n, pg_depend, pg_identify_object(classid, objid, 0)
+    WHERE n.oid = extnamespace AND refclassid = e.tableoid AND refobjid = e.oid AND deptype = 'e'
+    AND schema = quote_ident(nspname) LIMIT 1), ''), extversion FROM pg_extension AS e
 UNION ALL SELECT 'event trigger ' || quote_ident(evtname), row(evtevent, evtfoid::regprocedure, evtenabled)::text, ''
 FROM pg_event_trigger WHERE evtname !~ '^{ROLE}_')
 SELECT name, encode(sha256({_bytes("translate(common, chr(34) || chr(92), '')")}), 'hex') AS common,

@@ -20,6 +20,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.text.sql import QUOTE_ALL, plain, quoted
+from ..postgres.gateway import SUPERUSER
 from ..postgres.rebuild.clone import conninfo
 from ..postgres.session import options, pinned
 from .side import LONG_SECONDS, SETTINGS, Side
@@ -46,14 +47,17 @@ ONLY_FOR_AN_UPGRADE = re.compile(
     rb"^(SELECT pg_catalog\.binary_upgrade_|UPDATE pg_catalog\.pg_class\nSET relfrozenxid )([^';]|'[^']*')*;$",
     re.MULTILINE,
 )
-EXTENSIONS = f"""{QUOTE_ALL}
-SELECT e.oid::text, format('CREATE EXTENSION %I SCHEMA %s', extname, extnamespace::regnamespace), rolname,
+EXTENSIONS = """
+SELECT e.oid::text, extname, (SELECT nspname FROM pg_namespace WHERE oid = extnamespace), rolname,
     NOT rolsuper AND EXISTS (
         SELECT FROM pg_depend AS part JOIN pg_shdepend AS owned USING (classid, objid)
         WHERE part.refobjid = e.oid AND part.deptype = 'e' AND owned.deptype = 'o' AND owned.refobjid = extowner
         AND dbid = (SELECT oid FROM pg_database WHERE datname = current_database()))
-FROM pg_extension AS e JOIN pg_roles AS r ON r.oid = extowner WHERE rolname <> 'postgres' AND extname <> 'plpgsql'"""
+FROM pg_extension AS e JOIN pg_roles AS r ON r.oid = extowner WHERE extname <> 'plpgsql'"""
 """The last column: its owner has its objects too, which takes a superuser."""
+FIXED_SCHEMAS = """SELECT name, schema FROM pg_available_extension_versions JOIN pg_available_extensions USING (name)
+WHERE version = default_version AND schema IS NOT NULL"""
+"""A newer version may insist on another, as pg_cron does. The comparison shows whether any object has moved with it."""
 INTERNAL_TRIGGERS = """
 SELECT concat_ws(' ', tgfoid::regproc, 'of', pg_get_constraintdef(tgconstraint), 'between', tgrelid::regclass, 'and',
     tgconstrrelid::regclass) AS name, tgenabled,
@@ -121,13 +125,18 @@ class Transfer:
         self._program("psql", "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", f"--file={script}", on=self.copy)
 
     def _extensions(self) -> Iterator[tuple[str, str]]:
-        """Yield the OID and the transaction of each that needs its owner to create it: there is no ALTER ... OWNER."""
-        for oid, create, name, as_superuser in self.source.ask(EXTENSIONS, database=self.database):
-            owner, right = quoted(name), f"CREATE ON DATABASE {quoted(self.name)}"
+        """Yield the OID and the transaction of each that pg_restore would get wrong. There is no ALTER ... OWNER."""
+        fixed = dict(self.copy.ask(FIXED_SCHEMAS))
+        for oid, name, space, role, as_superuser in self.source.ask(EXTENSIONS, database=self.database):
+            if role == SUPERUSER and fixed.get(name, space) == space:
+                continue
+            create = f"CREATE EXTENSION {quoted(name)} SCHEMA {quoted(fixed.get(name, space))}"
+            owner, right = quoted(role), f"CREATE ON DATABASE {quoted(self.name)}"
             give, take = f"GRANT {right} TO {owner}", f"REVOKE {right} FROM {owner}"
             if as_superuser:
                 give, take = f"ALTER ROLE {owner} SUPERUSER", f"ALTER ROLE {owner} NOSUPERUSER"
-            yield oid, f"{give}; SET ROLE {owner}; {create}; RESET ROLE; {take}"
+            as_owner = f"SET ROLE {owner}; {create}; RESET ROLE"
+            yield oid, as_owner if role == SUPERUSER else f"{give}; {as_owner}; {take}"
 
     def _disable_triggers(self) -> None:
         query = f"{QUOTE_ALL} {INTERNAL_TRIGGERS}"

@@ -67,6 +67,18 @@ def sides_of(pair):
         yield source, copy
 
 
+def test_an_extension_gets_the_schema_that_its_new_version_insists_on(pair):
+    if not pair.new.sql("SELECT name FROM pg_available_extensions WHERE name = 'adminpack'"):
+        pytest.skip("NOT RUN: adminpack, which stands in for pg_cron 1.6, has left PostgreSQL with version 17")
+    pair.old.sql("CREATE DATABASE pgha_move_tried")
+    moved = "UPDATE pg_extension SET extnamespace = 'public'::regnamespace WHERE extname = 'adminpack'"
+    pair.old.sql("CREATE EXTENSION adminpack", moved, database="pgha_move_tried")
+    with sides_of(pair) as (source, copy):
+        schema.create_database(source, copy, "pgha_move_tried", "pgha_move_tried")
+        schema.Transfer(pair.new.bin, source, copy, "pgha_move_tried", "pgha_move_tried").run()
+        assert copy.ask("SELECT FROM pg_extension WHERE extname = 'adminpack'", database="pgha_move_tried")
+
+
 def test_only_the_children_that_need_it_are_created_in_the_other_way(pair):
     names = f"SELECT oid::oid::regclass FROM ({schema.REORDERED}) AS one ORDER BY 1"
     assert pair.old.sql(names, database="shop").split() == ["child", "grandchild"]
