@@ -87,9 +87,13 @@ def test_restore_to_the_time_before_a_mistake(cluster, application):
         after = time.monotonic()
         application.ask("DROP DATABASE doomed")
         application.ask("DROP TABLE precious")
+        # Unlike the other two, it is older than the names that the last backup has recorded.
+        application.ask_legacy("DROP TABLE tags")
         traffic.wait_writes(time.monotonic(), steps.OUTAGE_SECONDS, "clients commit after the mistake")
         found = " ".join(cluster.playbooks.must("find_transactions", pgha_search_from=target).output.split())
-        assert "dropped public.precious" in found and " in pgha " not in found, found[-3000:]
+        assert "dropped public.tags in legacy" in found and " in pgha " not in found, found.partition("Commits")[2][
+            :3000
+        ]
         began = time.monotonic()
         cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, pgha_restore_to=target)
         ended = time.monotonic()

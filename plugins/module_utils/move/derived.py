@@ -59,11 +59,14 @@ def refresh(source: Side, copy: Side, database: str, names: Sequence[str], say: 
         try:
             copy.ask(statement, timeout, [*given], [*given.values()], database=database, seconds=LONG_SECONDS)
         except PghaError as failed:
-            return PghaError(
+            error = PghaError(
                 f"The materialized view {name} in {database} cannot be refreshed{' in the pause' * bool(deadline)}.",
                 said=failed.said,
                 next_step=f"run this again, and do not refresh it on {source.name} meanwhile" if deadline else None,
             )
+            # The rehearsal reads the SQLSTATE there.
+            error.__cause__ = failed.__cause__
+            return error
         return None
 
     left = {}

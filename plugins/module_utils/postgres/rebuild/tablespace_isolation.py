@@ -16,7 +16,6 @@ import contextlib
 import shutil
 import signal
 import subprocess
-import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -74,7 +73,8 @@ def main(arguments: Sequence[str]) -> int:
     if "--help" in call:
         # Patroni asks that while PostgreSQL runs.
         return subprocess.run(call, check=False).returncode
-    signal.signal(signal.SIGTERM, lambda *_frame: sys.exit(1))
+    # An exception, so that the tablespaces are put back.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     undo(Path(data))
     with isolated(Path(data)):
         return subprocess.run(call, check=False).returncode

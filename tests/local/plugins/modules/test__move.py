@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.plugins.modules import _move
 from ansible_collections.pgha.cluster.tests.support.local.moves import pair_with
 
 
-def test_a_step_is_checked_run_and_described():
+def test_a_step_is_checked_run_and_described(monkeypatch):
     with pair_with() as pair:
         old, new = pair.old, pair.new
         own = {"name": "new", "hosts": [str(new.directory)], "port": new.port, "socket_directory": str(new.directory)}
@@ -23,6 +23,11 @@ def test_a_step_is_checked_run_and_described():
                 assert "progress" in result
             return result
 
+        with pytest.raises(PghaError, match=r"old cannot subscribe to new .*channel binding required"):
+            step("following", check=True)
+        # These servers have only a socket, where there is no TLS to bind to.
+        address = _move._address
+        monkeypatch.setattr(_move, "_address", lambda side, password, **_tls: address(side, password))
         assert step("following", check=True)["changed"]
         assert (step("described")["read_only"], step("described")["copied"]) == (True, [])
         with pytest.raises(PghaError, match="ddl_freeze"):

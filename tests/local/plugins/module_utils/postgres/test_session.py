@@ -119,6 +119,9 @@ PYTHON = {
         "postgres/contents/privileges.py",
         "postgres/contents/verification.py",
         "site/receiver.py",
+        "move/schema.py",
+        "backup/delivery.py",
+        "backup/put_back_rows.py",
     ),
 }
 """Patterns that open a session, and the files that may contain them."""
