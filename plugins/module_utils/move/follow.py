@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import time
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,7 +20,7 @@ from ..common.text.sizes import rounded_size
 from ..common.text.sql import quoted
 from ..model.move import COPY_AGAIN, OLDEST_VERSION, ROLE
 from ..postgres.disk_space import mounts_of, spare_bytes
-from . import definitions, gate, obstacles, schema, shared_objects, stream
+from . import definitions, gate, obstacles, schema, settings, shared_objects, stream
 from .obstacles import Obstacle
 from .side import LONG_SECONDS, Say, Side
 
@@ -30,6 +31,13 @@ FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid WHERE subn
 NOT_COPIED = f"""SELECT srrelid::regclass::text FROM pg_subscription_rel JOIN pg_subscription AS s ON s.oid = srsubid
 WHERE subname = '{ROLE}' AND srsubstate = 'd' ORDER BY 1"""
 """The tables whose copy has begun, and has not ended."""
+WORKERS = f"""SELECT
+    EXISTS (SELECT FROM pg_subscription_rel WHERE srsubid = s.oid AND srsubstate = 'i')
+        AND NOT EXISTS (SELECT FROM pg_stat_subscription WHERE subid = s.oid AND relid IS NOT NULL),
+    (SELECT min(backend_xid::text) FROM pg_stat_subscription JOIN pg_stat_activity USING (pid) WHERE subid = s.oid)
+FROM pg_subscription AS s WHERE subname = '{ROLE}' AND subdbid = {gate.THIS_DATABASE}"""
+"""Whether tables wait while none is being copied, and the transaction that is being applied."""
+IDLE_SECONDS = 300.0
 
 
 @dataclass(frozen=True)
@@ -123,15 +131,26 @@ def _begin(job: Job, source: Side, copy: Side, database: str) -> None:
 
 def _wait_copied(job: Job, source: Side, copy: Side, database: str) -> None:
     [size] = source.column("SELECT pg_database_size(%s)", database)
-    state = {"ready": False}
+    finished, copied, applied, moved_at = False, 0, None, time.monotonic()
 
     def tell(_lag: int) -> None:
+        nonlocal finished, copied, applied, moved_at
         [(ready, count, arrived)] = copy.ask(COPIED, database=database)
-        state["ready"] = ready == count
+        [(idle, transaction)] = copy.ask(WORKERS, database=database)
+        # PostgreSQL starts no copy while it applies one long transaction, and counts no error if it cannot start one.
+        if not idle or ready > copied or (transaction and transaction == applied):
+            moved_at = time.monotonic()
+        elif time.monotonic() - moved_at > IDLE_SECONDS:
+            raise PghaError(
+                f"{copy.name} has started no worker to copy {database} for {IDLE_SECONDS:.0f} s.",
+                next_step="raise max_worker_processes, max_logical_replication_workers or "
+                "max_sync_workers_per_subscription there",
+            )
+        finished, copied, applied = ready == count, ready, transaction
         job.say(f"{database}: {ready} of {count} tables copied, {rounded_size(arrived)} of {rounded_size(size)}")
 
     try:
-        stream.wait(source, copy, database, lambda: state["ready"], tell)
+        stream.wait(source, copy, database, lambda: finished, tell)
     except PghaError as failed:
         with contextlib.suppress(PghaError):
             tables = ", ".join(copy.column(NOT_COPIED, database=database))
@@ -187,6 +206,7 @@ def plan(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None) 
         frozen, closed = source.record.databases, source.column(obstacles.CLOSED)
         if first := [name for name in todo if name not in frozen and name not in closed]:
             found += rehearse(job, source, first, blocked=not all(obstacle.risk for obstacle in found))
+            found += [Obstacle(text) for name in first for text in settings.differences(source, copy, name)]
     obstacles.refuse(found, job.accepted(source), f"{copy.name} does not follow {source.name}")
     return todo
 

@@ -57,7 +57,8 @@ def _effect(side: Side, name: str, value: str) -> str:
 
 def differences(source: Side, copy: Side, database: str) -> Iterator[str]:
     """Yield those of the configuration files that differ. Those of a role or database are carried over."""
-    there, here = _effective(source, database, 0), of_role(copy, database, 0)
+    there = _effective(source, database, 0)
+    here = of_role(copy, database if database in copy.record.copied else "postgres", 0)
     for name in PROBES:
         wanted, stored = there[name]
         if not stored and wanted != here[name] and _effect(source, name, wanted) != _effect(copy, name, here[name]):
