@@ -36,11 +36,13 @@ SELECT oid, collprovider, coalesce(row ->> 'colllocale', row ->> 'colliculocale'
 FROM pg_collation, to_jsonb(pg_collation) AS row WHERE oid = ANY (%s::oid[]) AND collprovider <> 'd' ORDER BY oid
 """
 DEPENDENTS = r"""
-WITH objects AS (
+WITH RECURSIVE objects AS (
     SELECT indexrelid AS oid, indcollation::oid[] AS collations, indclass::oid[] AS classes, false AS listed,
-           indexprs::text AS expressions, indpred::text AS predicate FROM pg_index WHERE indisvalid
+           indexprs::text AS expressions, indpred::text AS predicate, indrelid AS relid, indkey::int2[] AS keys
+    FROM pg_index WHERE indisvalid
     UNION ALL
-    SELECT partrelid, partcollation::oid[], partclass::oid[], partstrat = 'l', partexprs::text, NULL
+    SELECT partrelid, partcollation::oid[], partclass::oid[], partstrat = 'l', partexprs::text, NULL,
+           partrelid, partattrs::int2[]
     FROM pg_partitioned_table
 ), calls AS (
     SELECT objects.oid, tree.filters, found[2]::oid AS collid, pg_proc.oid >= 16384 AND prolang > 13 AS untrusted,
@@ -49,8 +51,21 @@ WITH objects AS (
     FROM objects, LATERAL (VALUES (expressions, false), (predicate, true)) AS tree (nodes, filters),
          regexp_matches(nodes, ':(?:op)?funcid (\d+) [^{}]*:inputcollid (\d+)', 'g') AS found
          JOIN pg_proc ON pg_proc.oid = found[1]::oid
+), parts AS (
+    -- A range or a row compares its parts by their own collations. Those of the key itself are named in the index.
+    SELECT oid, atttypid AS type, 0::oid AS collid
+    FROM objects JOIN pg_attribute ON attrelid = relid AND attnum = ANY (keys) WHERE oid >= 16384
+    UNION
+    SELECT oid, atttypid, 0 FROM objects JOIN pg_attribute ON attrelid = oid WHERE oid >= 16384 AND oid <> relid
+    UNION
+    SELECT parts.oid, part.type, part.collid FROM parts JOIN pg_type ON pg_type.oid = parts.type, LATERAL (
+        SELECT unnest(ARRAY[typbasetype, typelem]), 0::oid
+        UNION ALL SELECT atttypid, attcollation FROM pg_attribute WHERE attrelid = typrelid AND NOT attisdropped
+        UNION ALL SELECT rngsubtype, rngcollation FROM pg_range WHERE pg_type.oid IN (rngtypid, rngmultitypid)
+    ) AS part (type, collid)
 ), needs AS (
     SELECT oid, collid FROM calls WHERE collates
+    UNION SELECT oid, collid FROM parts
     UNION
     -- jsonb, citext and rows compare text without naming the collation.
     SELECT objects.oid, unnest(ARRAY[collid, CASE WHEN opcname = 'citext_ops'

@@ -224,6 +224,22 @@ def test_each_kind_of_index(tmp_path):
             assert seen == dict.fromkeys(SCANNED, ordered)
 
 
+def test_a_collation_inside_a_range_or_a_row_is_in_use():
+    columns = ("spans", "spans_multirange", "pairs", "nested[]")
+    with local_postgres() as server:
+        server.sql(
+            "CREATE COLLATION own (provider = icu, locale = 'de')",
+            "CREATE TYPE spans AS RANGE (subtype = text, collation = own)",
+            "CREATE TYPE pairs AS (n int, word text COLLATE own); CREATE DOMAIN nested AS pairs",
+            *(f"CREATE TABLE t{n} (value {kind} PRIMARY KEY, id int UNIQUE)" for n, kind in enumerate(columns)),
+            "CREATE INDEX by_gist ON t0 USING gist (value)",
+        )
+        own = [
+            index.name for use in collations.uses(server.login) if "icu" in use.collation for index in use.dependents
+        ]
+        assert sorted(own) == ["public.by_gist", *(f"public.t{n}_pkey" for n in range(len(columns)))]
+
+
 @pytest.mark.parametrize("full", [False, True])
 def test_a_scan_that_replay_cancels_is_repeated_with_replay_paused(monkeypatch, tmp_path, full):
     monkeypatch.setattr(index_order, "STEP_ENTRIES", 900)
