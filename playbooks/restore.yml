@@ -172,6 +172,11 @@
         tasks_from: users
       when: __pgha_is_primary
 
+    - name: Give every node the settings from the backup
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: inherit
+
     - name: Clone the standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"

@@ -4,6 +4,10 @@ bugfixes:
     When a cluster adopts a database, or a standby cluster copies one, every node gets the settings that change the results of queries,
     such as ``timezone``, ``search_path`` and ``default_text_search_config``. Before, a failover or a promotion reset those that the
     inventory lacked, so that dates moved and full-text lookups missed rows.
+  - >-
+    A backup holds those settings, so a restore on new servers, ``pgha_copy_of`` and a standby cluster that follows a repository get them too.
+    Backups of earlier releases lack them.
+  - A standby cluster also checks the collations inside indexed range and composite types.
 breaking_changes:
   - >-
     If an earlier release has adopted your database, status reports ``setting_differs`` for such settings that only some nodes have. Put

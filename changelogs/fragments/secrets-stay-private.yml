@@ -13,6 +13,9 @@ security_fixes:
     The passwords and the community of an SNMP fence device appear neither in the CIB nor on a command line.
 breaking_changes:
   - >-
+    When you remove ``pgha_backup`` or its ``second``, the deploy deletes that repository's key and credentials from the cluster's hosts. To
+    read the repository, put the variable back and deploy.
+  - >-
     The deploy changes the parameters of SNMP fence devices that have a password or a community. If status then reports them as not
     verified, repeat ``fence_check -e pgha_fence_test=<standby>`` for each node.
   - >-

@@ -98,6 +98,12 @@
         # restore.yml installs an empty cluster, and then reads its own backups.
         - hostvars['localhost'].pgha_restore_order is not defined
 
+    - name: Give every node the settings from the backup
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: inherit
+      when: "'nodes' in __pgha_due and pgha_config.copy_of | length > 0 and pgha_data_plan.empty"
+
     # The primary must load its new pg_hba.conf before a new node can clone it.
     - name: Run pending reloads
       ansible.builtin.meta: flush_handlers

@@ -87,6 +87,10 @@ def test_removing_the_variable_ends_the_backups_and_keeps_the_repository(clients
         clients.playbooks.must("rolling_restart")
         assert clients.must_sql(clients.primary(), "SHOW archive_mode") == "off"
         assert not any(one.must("systemctl list-timers --no-legend 'pgha-backup-*'") for one in clients.servers())
+        assert not any(
+            one.must("find /etc/pgbackrest/conf.d /etc/pgha/backup -name '*.key' -o -name 'pgha-*'")
+            for one in clients.servers()
+        )
         assert clients.status()["backup"] is None
         assert not clients.finding_codes()
         assert backups(clients)

@@ -19,6 +19,7 @@ from ..common.errors import PghaError
 from ..common.files import file_lock, write_atomically
 from ..model.backups import SECOND, BackupState
 from ..postgres import pgdata
+from ..postgres.config import inherited
 from ..postgres.local.processes import Processes
 from ..runtime.records import stored, write_json
 from . import job_state, relation_names
@@ -89,6 +90,10 @@ def check(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None = Non
     """
     path = config.state_file(REPOSITORY)
     limit_queue(config)
+    if is_primary(config.data):
+        # A full disk or a broken configuration file is another finding.
+        with contextlib.suppress(OSError):
+            inherited.save(Path(config.config_directory), config.data)
     with file_lock(config.state_file("check.lock")):
         try:
             found = _query(config, tool, other) | {"error": ""}

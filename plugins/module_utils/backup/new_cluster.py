@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
-from ..postgres.config import private_instance
+from ..postgres.config import inherited, private_instance
 from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked
 from ..postgres.rebuild.pgdata_swap import put_in_place
@@ -44,6 +44,11 @@ def _prepare(own: Path) -> list[str]:
     return [*lines, *(f"In the database {database}, {warning}." for (database,) in differing)]
 
 
+def _put_in_place(config: BackupConfig) -> None:
+    inherited.restore(pgdata.beside(config.data, "checked"), Path(config.config_directory))
+    put_in_place(config.data)
+
+
 def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> list[str]:
     """Fill the empty data directory. The options of the source's repository do not stay on the node.
 
@@ -51,7 +56,7 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
     """
     with locked(config.data) as log, tempfile.TemporaryDirectory(prefix="pgha-") as directory:
         if pgdata.target(config.data, config.binaries).unfinished:
-            put_in_place(config.data)
+            _put_in_place(config)
             return ["The copy of an interrupted run was completed."]
         if not pgdata.is_placeholder(config.data):
             raise PghaError(f"{config.data} is not empty. It was not changed.")
@@ -62,5 +67,5 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
         tool.require_version(pgdata.major_version(config.binaries))
         planned = plan(config, tool, target)
         _timeline, lines = recover_beside(config, tool, planned, _prepare, ProgressFile(Path(log.name)))
-        put_in_place(config.data)
+        _put_in_place(config)
     return [*lines, *[f"{planned.backups[0].label} has pages with BAD CHECKSUMS."] * planned.backups[0].damaged]

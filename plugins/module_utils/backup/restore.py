@@ -26,7 +26,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..postgres import pgdata
-from ..postgres.config import private_instance
+from ..postgres.config import inherited, private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked, seal, utc_stamp
@@ -229,6 +229,10 @@ def advance(config: BackupConfig, phase: str) -> list[str]:
         _refuse_overtaken(config, journal)
     if phase == SWAPPED:
         with locked(config.data):
+            # New servers hold an empty cluster. The others keep the settings that they have now.
+            control = pgdata.control(config.data, config.binaries)
+            if control is None or control.system_identifier != journal["system_identifier"]:
+                inherited.restore(pgdata.beside(config.data, "checked"), Path(config.config_directory))
             if old := put_in_place(config.data):
                 lines.append(f"The previous data is in {old}. Delete it when you no longer need it.")
     _record(config, phase=phase)

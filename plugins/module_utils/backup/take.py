@@ -11,9 +11,11 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Sequence
+from pathlib import Path
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
+from ..postgres.config import inherited
 from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import NODE_ANNOTATION, Archive, PgBackRest, PgBackRestError, Progress
@@ -35,6 +37,8 @@ def ensure_stanza(config: BackupConfig, tool: PgBackRest, *, upgrade: bool, chec
     catalog, control = tool.catalog(), pgdata.control(config.data, config.binaries)
     if control is None:
         raise PghaError(f"The control data in {config.data} cannot be read.")
+    if not check_mode:
+        inherited.save(Path(config.config_directory), config.data)
     if catalog.system_identifier == control.system_identifier:
         return False
     if catalog.archive_id and not upgrade:
@@ -51,8 +55,8 @@ def ensure_stanza(config: BackupConfig, tool: PgBackRest, *, upgrade: bool, chec
 def _record_node(config: BackupConfig, tool: PgBackRest, backups: Sequence[BackupSet]) -> None:
     """Only the warning says where a bad page was read. A backup that copies no bad page has the previous one's."""
     hosts = [found[1] or "" for found in map(_BAD_PAGE.search, tool.warnings) if found]
-    inherited = not hosts and len(backups) > 1 and backups[-2].damaged
-    if node := tool.damage(backups[-2])[0] if inherited else config.nodes.get(hosts[0], hosts[0]) if hosts else "":
+    earlier = not hosts and len(backups) > 1 and backups[-2].damaged
+    if node := tool.damage(backups[-2])[0] if earlier else config.nodes.get(hosts[0], hosts[0]) if hosts else "":
         tool.must("annotate", f"--set={backups[-1].label}", f"--annotation={NODE_ANNOTATION}={node}")
 
 

@@ -270,7 +270,7 @@ def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool, 
     if config.state().unchecked:
         warnings = as_owner(_compare, config, config.local, accept_collations, True)[0]
         if config.peer.kind == REPOSITORY:
-            warnings.append("The source's settings are unknown: compare them with pgha_postgresql_settings yourself.")
+            warnings.append("The source's settings were not compared with pgha_postgresql_settings. Do that yourself.")
         with config.locked() as state:
             config.store(replace(state, unchecked=False))
     shown = config.file(text_indexes.PROGRESS)

@@ -24,6 +24,7 @@ from ..backup.target import Target
 from ..common.errors import PghaError
 from ..common.runner import Completed, run
 from ..postgres import pgdata
+from ..postgres.config import inherited
 from ..postgres.model import Lsn
 from ..postgres.rebuild.clone import links, locked, seal, utc_stamp
 from ..postgres.rebuild.pgdata_swap import put_in_place, relink
@@ -115,5 +116,6 @@ class Repository(PgBackRest):
                 )
             origin = {"stamp": utc_stamp(), "source": self.stanza, "system_identifier": catalog.system_identifier}
             label = "the backup of an interrupted run" if target.unfinished else self._restore(origin, log)
+            inherited.restore(pgdata.beside(data, "checked"), Path(self._config.config_directory))
             put_in_place(data)
         return f"restored {label}"

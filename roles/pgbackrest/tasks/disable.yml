@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Entry point. The configuration of pgBackRest stays, so that the backups can still be read.
-- name: Remove the timers, the TLS server and the configuration of pgha-backup
+# Entry point. The repository stays, and its key stays in the secrets file.
+- name: Remove the timers, the TLS server, the configuration and the keys
   pgha.cluster.place:
     services:
       - {name: "{{ __pgbackrest_unit }}-full.timer", stop: true}
@@ -16,3 +16,5 @@
       - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-check.timer", state: absent}
       - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-server.service", state: absent}
       - {path: "{{ __pgbackrest_files }}.json", state: absent}
+      - {path: "{{ __pgbackrest_files }}.key", state: absent}
+      - {path: "{{ __pgbackrest_config }}", state: absent, secret: true}

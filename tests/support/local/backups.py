@@ -26,6 +26,7 @@ def settings_of(primary: LocalPostgres, monkeypatch: pytest.MonkeyPatch, *settin
     monkeypatch.setenv("PGBACKREST_CONFIG", str(path))
     primary.must("/bin/mkdir", "main", "conf.d")
     (primary.directory / "conf.d/own.conf").write_text("\n".join([*settings, "fsync = off"]))
+    (primary.directory / "postgresql.conf").write_text("include_dir = 'conf.d'\n")
     return BackupConfig(
         "main", str(primary.data), str(primary.bin), place, socket_directory=place, state_directory=place, max_age=3600
     )

@@ -34,7 +34,8 @@ class Line(NamedTuple):
         return self.file.name in ("50-pgha.conf", "00-pgha-sizing.conf") or str(self.file).startswith("/var/lib/pgha")
 
 
-def _of_file(path: Path, depth: int = 0) -> Iterator[Line]:
+def of_file(path: Path, depth: int = 0) -> Iterator[Line]:
+    """Yield the lines of a file, and of those that it includes."""
     for number, text in enumerate(path.read_text(encoding="utf-8", errors="surrogateescape").split("\n"), 1):
         if not text.partition("#")[0].strip():
             continue
@@ -51,7 +52,7 @@ def _of_file(path: Path, depth: int = 0) -> Iterator[Line]:
                 else [target]
             )
             for file in files:
-                yield from () if file.is_dir() else _of_file(file, depth + 1)
+                yield from () if file.is_dir() else of_file(file, depth + 1)
         elif name != "include_if_exists":
             yield Line(path, number, auto_conf.assigned("", {name: str(target)}).strip(), name, str(target))
 
@@ -64,7 +65,7 @@ def read(main: Path, data: Path) -> list[Line]:
     :raises OSError: a file cannot be read.
     """
     altered = data / auto_conf.NAME
-    return [*_of_file(main), *(_of_file(altered) if altered.exists() else ())]
+    return [*of_file(main), *(of_file(altered) if altered.exists() else ())]
 
 
 def in_effect(lines: Iterable[Line]) -> dict[str, Line]:

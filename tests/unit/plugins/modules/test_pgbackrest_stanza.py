@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import inherited
 from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_stanza import work
 from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import Repository
 
@@ -14,6 +15,7 @@ from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository impo
 def test_the_stanza_of_another_database_is_changed_only_for_an_upgrade(monkeypatch):
     control, repository = SimpleNamespace(system_identifier="7"), Repository()
     monkeypatch.setattr(pgdata, "control", lambda *_paths: control)
+    monkeypatch.setattr(inherited, "save", lambda *_paths: None)
     assert not work(BackupConfig("main"), repository.tool, "present", check_mode=False)["changed"]
     control.system_identifier = "8"
     with pytest.raises(PghaError, match="belongs to another database"):
