@@ -196,26 +196,9 @@ molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=b
 soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|cloud|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
 	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(NODES),--nodes $(NODES)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
 
-.PHONY: bench
-bench: venv ## Measure deploy time, write outages idle and under load, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
-	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) STACK=$(STACK) bench-busy bench-playbooks $(if $(filter pacemaker,$(STACK)),bench-resource-agent))
-
-.PHONY: bench-resource-agent
-bench-resource-agent: venv ## Measure the write outages and the idle cost of the stacks pacemaker and vote, beside release 0.3.0 (NODES="2 3 vote" RELEASE=)
-	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.resource_agent $(NODES)
-
-.PHONY: bench-playbooks
-bench-playbooks: venv ## Measure deploys and a restore, beside release 0.3.0 (STACK= RELEASE=)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.playbooks
-
 .PHONY: bench-busy
 bench-busy: venv programs ## Measure outage and time to redundancy under the application's load on every stack and Patroni; resumes (STACK= or STACKS="vote patroni"; RELEASE=)
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy $(or $(STACKS),$(if $(filter-out file,$(origin STACK)),$(STACK) patroni))
-
-.PHONY: bench-sites
-bench-sites: venv programs ## Measure the write outage of a move between two sites by database size, beside a switchover (STACK= RELEASE=)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.sites
 
 .PHONY: bench-move
 bench-move: venv programs ## Measure the write outage of a logical move by database size, beside a switchover
@@ -225,40 +208,9 @@ bench-move: venv programs ## Measure the write outage of a logical move by datab
 bench-large: venv programs ## Measure failover, rejoin, clone, backup and restore at 20 GB, with the peak memory of our processes
 	PGHA_TEST_PATIENCE=$${PGHA_TEST_PATIENCE:-3} PYTHONPATH=$(COLLECTIONS) python -m tests.bench.large
 
-.PHONY: bench-compare
-bench-compare: bench-busy ## The same as bench-busy
-
 .PHONY: bench-faults
 bench-faults: venv programs ## Measure each fault of a sick node under the application's load, beside Patroni, for hours; resumes (STACKS="pacemaker cloud")
 	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.faults $(STACKS)
-
-.PHONY: bench-outages
-bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench outages
-
-.PHONY: bench-unattended
-bench-unattended: venv ## Measure the automatic rejoin, the health endpoints and the alerts (STACK=pacemaker|keepalived|vote)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.unattended
-
-.PHONY: bench-proxies
-bench-proxies: venv ## Measure outages and throughput through each proxy, beside a direct connection
-	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.proxies
-
-.PHONY: bench-backups
-bench-backups: venv ## Measure backup and restore beside bare pgBackRest, and the outage of a major upgrade (STACK=pacemaker|keepalived|vote)
-	PGHA_STACK=$(STACK) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.backups
-
-.PHONY: bench-recover-data
-bench-recover-data: venv programs ## Measure the recovery of a 0.1 GB database, alone and beside one of 10 GB
-	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.recover_data
-
-.PHONY: bench-nodes
-bench-nodes: venv ## Measure deploy and status time with 2, 3 and 5 nodes
-	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.nodes
-
-.PHONY: bench-rebuild
-bench-rebuild: venv ## Measure rewind and clone time by database size (half an hour); the plot is in build/bench
-	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.rebuild
 
 .PHONY: build
 build: venv ## Build the collection's archive into build/

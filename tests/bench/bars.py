@@ -8,10 +8,37 @@ from __future__ import annotations
 from collections.abc import Mapping
 from xml.etree import ElementTree
 
-from ansible_collections.pgha.cluster.tests.bench.plot import add, canvas, serialised
-
 LABEL_WIDTH, PANEL_WIDTH, BAR_WIDTH, ROW_HEIGHT, TOP = 150, 170, 125, 24, 60
 OURS, PEER = "#2e86c1", "#e67e22"
+
+
+def add(parent: ElementTree.Element, tag: str, text: str = "", **attributes: object) -> None:
+    """Append an element; underscores in the names of attributes become hyphens."""
+    named_as = {key.replace("_", "-"): str(value) for key, value in attributes.items()}
+    ElementTree.SubElement(parent, tag, named_as).text = text or None
+
+
+def canvas(title: str, width: int, height: int) -> ElementTree.Element:
+    """Return an empty image."""
+    root = ElementTree.Element(
+        "svg",
+        {
+            "xmlns": "http://www.w3.org/2000/svg",
+            "viewBox": f"0 0 {width} {height}",
+            "font-family": "sans-serif",
+            "font-size": "13",
+            "fill": "#333333",
+        },
+    )
+    add(root, "title", title)
+    add(root, "rect", width=width, height=height, fill="white")
+    return root
+
+
+def serialised(root: ElementTree.Element) -> str:
+    """Return the text of an image."""
+    ElementTree.indent(root)
+    return ElementTree.tostring(root, encoding="unicode", xml_declaration=False) + "\n"
 
 
 def _bar(root: ElementTree.Element, left: int, top: int, share: float, text: str, *, peer: bool) -> None:

@@ -19,7 +19,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.bench import ballast, recovery, results
-from ansible_collections.pgha.cluster.tests.bench.figures import GIGABYTE
 from ansible_collections.pgha.cluster.tests.bench.results import Figure
 from ansible_collections.pgha.cluster.tests.support.clients.application import (
     Application,
@@ -103,7 +102,7 @@ def main() -> None:
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         must_deploy_and_start(application)
         figures = measure(application)
-        fitting = (shutil.disk_usage(cluster.lab.directory).free // GIGABYTE - SPARE_GIGABYTES) // 4
+        fitting = (shutil.disk_usage(cluster.lab.directory).free // 2**30 - SPARE_GIGABYTES) // 4
         for _gigabyte in range(int(os.environ.get("PGHA_BENCH_GIGABYTES", min(20, fitting)))):
             application.ask(f"{ballast.TABLE}; {ballast.GIGABYTE}")
         # Otherwise the rejoin would replay and then rewind all of the bulk load.

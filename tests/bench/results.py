@@ -20,7 +20,6 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import records, to_line
 from ansible_collections.pgha.cluster.tests.bench.bars import drawn
-from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 DIRECTORY = PROJECT / "tests" / "bench" / "results"
@@ -72,6 +71,14 @@ def _cells(figures: Sequence[Figure], name: str) -> dict[tuple[str, str], list[f
     for figure in (figure for figure in figures if figure.table == name):
         cells.setdefault((figure.row, figure.column), []).append(figure.value)
     return cells
+
+
+def shown(values: Sequence[float]) -> str:
+    """Return median and range."""
+    if not values:
+        return "-"
+    median, least, most = (f"{one:.1f}" for one in (statistics.median(values), min(values), max(values)))
+    return f"{median} ({least} to {most})"
 
 
 def table(figures: Sequence[Figure], name: str = "", *, ranges: bool = True) -> str:
