@@ -29,15 +29,6 @@ PACKAGE = "ansible_collections.pgha.cluster."
 META = "tests/meta/"
 MIRRORS = ("tests/unit/", "tests/local/")
 UNIT = (*MIRRORS, META)
-COMPATIBILITY = META + "test_compatibility.py"
-SLOW_SURFACE = {
-    "agent": ("plugins/module_utils/agent/control/", "plugins/module_utils/agent/config.py"),
-    "variables": ("plugins/module_utils/inventory/",),
-    "status": ("plugins/module_utils/status/", "plugins/modules/cluster_status.py"),
-    "modules": ("plugins/modules/", "plugins/doc_fragments/", "meta/"),
-    "filters": ("plugins/filter/", "meta/"),
-}
-"""The parts of the compatibility test that take several seconds each, and the paths for which they run."""
 SETTINGS = ("conftest.py", "pyproject.toml", "requirements.txt", "ansible.cfg", ".ansible-lint", ".yamllint")
 """Files that can affect any check."""
 TYPED = ("plugins/", "roles/", "tests/runner/", "tools/")
@@ -127,14 +118,9 @@ class Sources:
 
 
 def unit_tests(changed: Sequence[str], sources: Sources) -> list[str]:
-    """Return pytest's arguments. The tests about the repository itself, and about its reference, run for any change."""
+    """Return the test files. Those about the repository itself, and about its reference, run for any change."""
     tests = sources.below("meta") | sources.own_tests("tools/reference.py")
-    tests = tests.union(*map(sources.tests_for, changed))
-    return sorted(tests) + [
-        f"--deselect={COMPATIBILITY}::test_no_public_name_is_removed_or_retyped[{part}]"
-        for part, places in SLOW_SURFACE.items()
-        if not any(path.startswith((*places, "tests/compat/", COMPATIBILITY)) for path in changed)
-    ]
+    return sorted(tests.union(*map(sources.tests_for, changed)))
 
 
 def steps(changed: Sequence[str], root: Path) -> Iterator[Step]:

@@ -9,9 +9,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 Shape = dict[str, list[str]]
-"""Each name with the types or values that it has."""
-
-ANY = "any"
+"""Each path with the types that it has."""
 
 # pgha-agent leaves out what is false or empty at the moment in these places.
 _VOLATILE = re.compile(r"\.seen\.|\.heard\.(?!(role|postgres)$)|\.running\[\]")
@@ -28,41 +26,19 @@ def _paths(value: object, path: str) -> Iterator[tuple[str, str]]:
             yield from _paths(item, f"{path}[]")
 
 
-def shape_of(*documents: object, name: str = "") -> Shape:
+def shape_of(*documents: object) -> Shape:
     """Return every path in these documents with its types. A null says nothing about the type."""
     found: dict[str, set[str]] = {}
     for document in documents:
-        for path, kind in _paths(document, name):
+        for path, kind in _paths(document, ""):
             found.setdefault(path, set()).update({kind} - {"null"})
     return {path: sorted(kinds) for path, kinds in found.items() if not _VOLATILE.search(path)}
 
 
-def _covers(kind: str, promised: str) -> bool:
-    return kind in (promised, ANY) or (kind == f"list of {ANY}" and promised.startswith("list of "))
-
-
 def breaks(promised: Mapping[str, list[str]], current: Mapping[str, list[str]]) -> list[str]:
-    """Return the names that were removed, have lost a type or value, or have become required.
-
-    Additions and wider types break nothing, nor does dropping a restriction (``NAME choices``, ``NAME required``).
-    The values of ``NAME required`` are all names of that option.
-    """
-    found = []
-    for name, kinds in promised.items():
-        if name not in current:
-            # What is inside a value that may now be anything is no longer declared.
-            if not name.endswith((" choices", " required")) and current.get(name.rpartition(".")[0]) != [ANY]:
-                found.append(f"{name}: removed")
-        elif not name.endswith(" required") and not all(
-            any(_covers(kind, old) for kind in current[name]) for old in kinds
-        ):
-            found.append(f"{name}: was {kinds}, is {current[name]}")
-    for name in current.keys() - promised.keys():
-        option, owner = name.removesuffix(" required"), name.rpartition(".")[0]
-        if (
-            option != name
-            and owner in promised
-            and not any(f"{owner}.{one} required" in promised for one in current[name])
-        ):
-            found.append(f"{option}: now required")
-    return sorted(found)
+    """Return the paths that were removed or have lost a type. Additions break nothing."""
+    return sorted(
+        f"{path}: was {kinds}, is {current.get(path, 'removed')}"
+        for path, kinds in promised.items()
+        if path not in current or not set(kinds) <= set(current[path])
+    )

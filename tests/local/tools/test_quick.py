@@ -8,7 +8,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.compat.surface import PARTS
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
 from ansible_collections.pgha.cluster.tools import quick
 
@@ -70,15 +69,8 @@ def test_a_change_selects_the_tests_next_to_it(root: Path, changed: str, tests: 
     assert sorted(Path(test).stem.removeprefix("test_") for test in found) == tests.split()
 
 
-def test_the_meta_tests_always_run_and_a_slow_surface_only_for_its_code(root: Path) -> None:
-    def left_out(changed: str) -> set[str]:
-        arguments = quick.unit_tests([changed], quick.Sources(root))
-        assert "tests/meta/test_docs.py" in arguments
-        return {word.partition("[")[2].rstrip("]") for word in arguments if word.startswith("--deselect")}
-
-    assert left_out("README.md") == quick.SLOW_SURFACE.keys() < PARTS.keys()
-    assert left_out("plugins/modules/place.py") == quick.SLOW_SURFACE.keys() - {"modules"}
-    assert left_out("tests/compat/shape.py") == set()
+def test_the_meta_tests_always_run(root: Path) -> None:
+    assert "tests/meta/test_docs.py" in quick.unit_tests(["README.md"], quick.Sources(root))
 
 
 @pytest.mark.parametrize(
