@@ -9,10 +9,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.agent_timing import stored_timing
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.inventory.failover.timeout_rules import explicit_of
 from ..module_utils.stacks.registry import stack_named
@@ -23,13 +19,11 @@ def timeouts(
     tolerance: Any,
     *,
     stack: str | None = None,
-    nodes: int = 2,
     ping_targets: int = 1,
     variables: Mapping[str, Any] | None = None,
     settings: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Return the timeouts of one node. Invalid explicit values are left for inventory validation to report."""
-    del nodes  # A released option, on which no timeout depends.
     explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
     with filter_errors():
         seconds = tolerance_of(tolerance)
@@ -37,17 +31,9 @@ def timeouts(
     return asdict(derive(seconds, explicit, profile=profile, ping_targets=int(ping_targets)))
 
 
-def agent_timing(timing: Mapping[str, Any]) -> dict[str, Any]:
-    """Return ``failover_agent_timing`` under the keys that ``agent.json`` stores."""
-    try:
-        return stored_timing(timing)
-    except PghaError as error:
-        raise AnsibleFilterError(f"failover_agent_timing {error.message}") from None
-
-
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"timeouts": timeouts, "agent_timing": agent_timing}
+        return {"timeouts": timeouts}

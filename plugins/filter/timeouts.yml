@@ -18,10 +18,6 @@ DOCUMENTATION:
       description: The cluster's stack.
       type: str
       default: pacemaker
-    nodes:
-      description: Accepted, and not used.
-      type: int
-      default: 2
     ping_targets:
       description: The number of ping targets.
       type: int

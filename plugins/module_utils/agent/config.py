@@ -17,12 +17,12 @@ from dataclasses import MISSING, dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
-from ..common.agent_timing import STANDARD_KEYS, STORED_KEYS, stored_timing
 from ..common.errors import PghaError
 from ..common.settings_file import known_fields
 from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
 from ..etcd.gateway import Gateway
-from .core.model import Timing
+from ..migrations.agent_files import renamed_timing
+from .core.model import TIMING_KEYS, Timing
 
 PATH = "/etc/pgha/agent.json"
 STACKS = ("keepalived", "vote")
@@ -131,7 +131,7 @@ _list, _mapping = _of(list, "a list"), _of(Mapping, "a mapping")
 
 
 def _number(value: Any) -> int:
-    # ansible-core before 2.19 renders a templated number as a string.
+    # With ansible-core before 2.19, release 0.1.0 has stored a templated number as a string.
     return int(value if isinstance(value, str) and value.isdecimal() else _integer(value))
 
 
@@ -199,12 +199,13 @@ def _etcd(value: Any) -> Gateway:
 
 
 def _timing(value: Any) -> dict[str, float]:
-    for name, seconds in _mapping(value).items():
-        if name not in STORED_KEYS and name not in STANDARD_KEYS:
-            raise _InvalidError(f"has the unknown key {name!r}; the keys are " + ", ".join(sorted(STORED_KEYS)))
+    timing = renamed_timing(_mapping(value))
+    for name, seconds in timing.items():
+        if name not in TIMING_KEYS:
+            raise _InvalidError(f"has the unknown key {name!r}; the keys are " + ", ".join(TIMING_KEYS))
         if isinstance(seconds, bool) or not isinstance(seconds, int | float) or seconds <= 0:
             raise _InvalidError(f"needs a number of seconds above 0 for {name!r}")
-    return stored_timing({name: float(seconds) for name, seconds in value.items()})
+    return {name: float(seconds) for name, seconds in timing.items()}
 
 
 def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
@@ -247,7 +248,7 @@ def config_of(data: Any, where: str = PATH) -> Config:
     if not errors:
         explicit = Explicit(agent=values.pop("timing", {}))
         derived = derive(values.pop("tolerance", DEFAULT), explicit)
-        config = Config(**values, timing=Timing.from_stored(derived.agent))
+        config = Config(**values, timing=Timing(**derived.agent))
         if not config.uses_vrrp:
             # A witness host lets only one side of a partition continue, so there is no fence race.
             config = replace(config, timing=replace(config.timing, fence_delay=0.0))
@@ -273,8 +274,7 @@ def _conflicts(config: Config) -> list[str]:
         problems.append("the vote stack needs relay")
     if not timing.message_max_age <= timing.standby_timeout < timing.primary_timeout:
         problems.append(
-            "timing needs message_max_age <= standby_timeout < primary_timeout (also spelled fresh, lonely, silent), "
-            "so that the primary acts first"
+            "timing needs message_max_age <= standby_timeout < primary_timeout, so that the primary acts first"
         )
     return problems
 

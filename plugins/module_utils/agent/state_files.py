@@ -19,13 +19,12 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
+from ..migrations.agent_files import completed_record
 from ..runtime.records import read_object, typed_like, write
 from ..runtime.reserve import keep_spare
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
-ADDED_IN_FORMAT_2 = ("forced", "was_primary", "may_rejoin")
-ADDED_IN_FORMAT_10 = {"store": "", "admission": 0}
 KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
 
 
@@ -33,7 +32,7 @@ KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
 class Stored:
     """A state file.
 
-    :ivar owner: the cluster and the node that wrote it; empty before format 12.
+    :ivar owner: the cluster and the node that wrote it; empty up to release 0.3.0.
     """
 
     record: StateRecord
@@ -45,7 +44,7 @@ def load_record(path: Path) -> Stored | Unknown:
     values = read_object(path)
     if isinstance(values, Unknown):
         return values
-    values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **ADDED_IN_FORMAT_10, **values}
+    values = completed_record(values)
     known = {one.name: values.get(json_key(one.name)) for one in fields(StateRecord)}
     role = next((role for role in Role if role == known["role"]), None)
     record = typed_like(StateRecord(), {**known, "role": role}, path)

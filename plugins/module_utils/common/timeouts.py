@@ -16,7 +16,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .agent_timing import STANDARD_KEYS
 from .errors import PghaError
 
 VARIABLE = "pgha_failure_tolerance_seconds"
@@ -38,7 +37,13 @@ DRBD_KO_COUNT = 7
 """DRBD drops its peer after this many times its ``timeout``."""
 AGENT_GAP = 0.5
 """Seconds by which the primary's pgha-agent acts before the standby's."""
-_AGENT_LIMITS = ("lonely", "silent", "standby_drop", "unreachable", "slow")
+_AGENT_LIMITS = (
+    "standby_timeout",
+    "primary_timeout",
+    "sync_standby_timeout",
+    "client_network_timeout",
+    "slow_write_timeout",
+)
 
 # PostgreSQL's units of time (documentation, "Parameter Names and Values").
 _UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "min": 60_000.0, "h": 3_600_000.0, "d": 86_400_000.0}
@@ -67,7 +72,7 @@ class Profile:
 class Explicit:
     """The values that the operator has set, which override derived ones. In milliseconds; None if not set.
 
-    :ivar agent: ``failover_agent_timing`` in seconds, under the stored keys of :mod:`.agent_timing`.
+    :ivar agent: ``failover_agent_timing`` in seconds.
     """
 
     token: int | None = None
@@ -246,25 +251,21 @@ def _drbd(tolerance: float) -> tuple[dict[str, int], list[str]]:
 
 
 def _agent(tolerance: float, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
-    """Return pgha-agent's timing under its stored keys. The windows that protect commits are not derived."""
-    lonely = max(tolerance + 1, explicit.get("fresh", 0))
-    if "silent" in explicit and lonely > explicit["silent"] - AGENT_GAP:
-        lonely = max(explicit["silent"] - AGENT_GAP, explicit.get("fresh", 1.0))
-    lonely = explicit.get("lonely", lonely)
+    """Return pgha-agent's timing. The windows that protect commits are not derived."""
+    standby = max(tolerance + 1, explicit.get("message_max_age", 0))
+    if "primary_timeout" in explicit and standby > explicit["primary_timeout"] - AGENT_GAP:
+        standby = max(explicit["primary_timeout"] - AGENT_GAP, explicit.get("message_max_age", 1.0))
+    standby = explicit.get("standby_timeout", standby)
     timing = {
-        "lonely": lonely,
-        "silent": max(tolerance + 1, lonely) + AGENT_GAP,
-        "standby_drop": tolerance + 0.5,
-        "unreachable": tolerance + 2,
-        # An explicit `ailing` is the limit for every kind of unhealthy PostgreSQL.
-        "slow": explicit.get("ailing", hang_seconds(tolerance)),
+        "standby_timeout": standby,
+        "primary_timeout": max(tolerance + 1, standby) + AGENT_GAP,
+        "sync_standby_timeout": tolerance + 0.5,
+        "client_network_timeout": tolerance + 2,
+        # An explicit unhealthy_timeout is the limit for every kind of unhealthy PostgreSQL.
+        "slow_write_timeout": explicit.get("unhealthy_timeout", hang_seconds(tolerance)),
         **explicit,
     }
-    short = [
-        f"{STANDARD_KEYS[name]} is {timing[name]:g} s"
-        for name in timing
-        if name in _AGENT_LIMITS and timing[name] < tolerance
-    ]
+    short = [f"{name} is {timing[name]:g} s" for name in timing if name in _AGENT_LIMITS and timing[name] < tolerance]
     return timing, [f"with failover_agent_timing, {' and '.join(short)}"] * bool(short)
 
 

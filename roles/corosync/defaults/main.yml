@@ -29,4 +29,4 @@ corosync_qdevice_heartbeat_ms: "{{ corosync_timeouts.qdevice_heartbeat_ms }}"
 corosync_wait: 120
 
 # The values derived from the failure tolerance. The variables above override them.
-corosync_timeouts: "{{ (none | pgha.cluster.timeouts(nodes=corosync_nodes | length)).corosync }}"
+corosync_timeouts: "{{ (none | pgha.cluster.timeouts).corosync }}"

@@ -154,12 +154,9 @@ argument_specs:
         default: {}
         description:
           - Timeouts in seconds that override the derived ones; docs/failure-tolerance.md explains them.
-          - The keys, each with its older alias, are C(message_max_age) (C(fresh)), C(standby_timeout) (C(lonely)),
-            C(primary_timeout) (C(silent)), C(streaming_timeout) (C(lagging)), C(sync_standby_timeout) (C(standby_drop)),
-            C(handover_timeout) (C(offer)), C(unhealthy_timeout) (C(ailing)), C(slow_write_timeout) (C(slow)),
-            C(client_network_timeout) (C(unreachable)), C(isolation_timeout) (C(cut_off)), C(fence_delay) (C(head_start)),
-            C(kill_timeout) (C(stuck)) and C(final_wal_timeout) (C(tail)).
-          - Giving a key and its alias different values is an error.
+          - The keys are C(message_max_age), C(standby_timeout), C(primary_timeout), C(streaming_timeout), C(sync_standby_timeout),
+            C(handover_timeout), C(unhealthy_timeout), C(slow_write_timeout), C(client_network_timeout), C(isolation_timeout),
+            C(fence_delay), C(kill_timeout) and C(final_wal_timeout).
       failover_agent_watchdog_seconds:
         type: int
         description: systemd restarts an agent whose main loop hangs for this long. By default derived from the failure tolerance.

@@ -4,8 +4,7 @@ __failover_agent_user: pgha-agent
 __failover_agent_readers: pgha-monitor
 __failover_agent_program: /usr/bin/pgha-agent
 __failover_agent_config_file: /etc/pgha/agent.json
-# The older spelling of --check-config, which every installed version accepts.
-__failover_agent_check: "{{ __failover_agent_program }} run --only-read-it --config %s"
+__failover_agent_check: "{{ __failover_agent_program }} run --check-config --config %s"
 __failover_agent_tls: /etc/pgha/agent
 __failover_agent_etcd:
   members: "{{ failover_agent_etcd_members }}"
@@ -50,7 +49,7 @@ __failover_agent_config:
     and failover_agent_fence_devices | map(attribute='off_means_no_power', default=false) is all }}
   etcd: "{{ __failover_agent_etcd if failover_agent_etcd_members else {} }}"
   tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
-  timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing | pgha.cluster.agent_timing) }}"
+  timing: "{{ {'fence_delay': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing) }}"
 
 __failover_agent_files:
   - path: "{{ __failover_agent_program }}"

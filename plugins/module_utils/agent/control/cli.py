@@ -48,8 +48,6 @@ def parser() -> argparse.ArgumentParser:
     commands["run"].add_argument("--config", default="/etc/pgha/agent.json", help="the configuration file")
     commands["run"].add_argument(
         "--check-config",
-        "--only-read-it",
-        dest="check_config",
         action="store_true",
         help="validate the configuration file and exit",
     )

@@ -14,10 +14,8 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 
-from ...common.agent_timing import STANDARD_KEYS
 from .arbitration import Outcome, Reply
 
 
@@ -259,10 +257,8 @@ class Timing:
     kill_timeout: float = 2.0
     final_wal_timeout: float = 1.0
 
-    @classmethod
-    def from_stored(cls, seconds: Mapping[str, float]) -> Timing:
-        """Build the timing from the keys that ``agent.json`` stores."""
-        return cls(**{STANDARD_KEYS[key]: value for key, value in seconds.items()})
+
+TIMING_KEYS = tuple(sorted(one.name for one in fields(Timing)))
 
 
 @dataclass(frozen=True)

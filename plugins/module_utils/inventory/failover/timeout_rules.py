@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...common.agent_timing import stored_timing
+from ...agent.core.model import TIMING_KEYS
 from ...common.errors import PghaError
 from ...common.timeouts import VARIABLE, Explicit, Timeouts, derive, milliseconds, tolerance_of
 from ...model.inventory import Problem, mapping
@@ -36,7 +36,6 @@ def explicit_of(variables: Mapping[str, Any], settings: Mapping[str, Any]) -> tu
     wrong = []
     for key in ("token", "consensus"):
         written = variables.get(f"corosync_{key}_ms")
-        # Before 2.19, ansible-core turns a templated number into a string.
         if str(written).strip().isdecimal():
             found[key] = int(str(written))
         elif written is not None:
@@ -48,15 +47,13 @@ def explicit_of(variables: Mapping[str, Any], settings: Mapping[str, Any]) -> tu
                 wrong.append(Problem(f"pgha_postgresql_settings: {name}", f"{written!r} is not a duration such as 10s"))
     agent = {}
     for name, written in mapping(variables.get("failover_agent_timing")).items():
-        if value := milliseconds(written, "s"):
+        if name not in TIMING_KEYS:
+            keys = ", ".join(TIMING_KEYS)
+            wrong.append(Problem("failover_agent_timing", f"has the unknown key {name!r}; the keys are {keys}"))
+        elif value := milliseconds(written, "s"):
             agent[name] = value / 1000
         else:
             wrong.append(Problem(f"failover_agent_timing: {name}", f"{written!r} is not a number of seconds above 0"))
-    try:
-        agent = stored_timing(agent)
-    except PghaError as conflict:
-        wrong.append(Problem("failover_agent_timing", conflict.message))
-        agent = {}
     return Explicit(**found, agent=agent), wrong
 
 

@@ -57,7 +57,7 @@ def test_an_invalid_duration_is_refused_by_name(value: object) -> None:
     ("changed", "seconds"), [({}, 15), ({"strict": True}, 0), ({"stack": "vote", "relay": ["10.0.0.19", 5433]}, 0)]
 )
 def test_pgha_agent_reports_its_delay_only_where_a_race_is_possible(changed: dict[str, Any], seconds: int) -> None:
-    told = report.of_cluster(config.config_of(settings(timing={"head_start": 15}, **changed)))
+    told = report.of_cluster(config.config_of(settings(timing={"fence_delay": 15}, **changed)))
     assert milliseconds(view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
 
 

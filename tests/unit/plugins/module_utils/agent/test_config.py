@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Config, config_of, load
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
-from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STORED_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations.agent_files import renamed_timing
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import SECRET, settings
 
 
@@ -24,7 +24,9 @@ def error_of(data: Any) -> str:
 
 
 def test_a_complete_configuration_is_read() -> None:
-    config = config_of(settings(relay=["10.0.0.19", 5433], timing={"fresh": 2, "lonely": 3, "silent": 4}))
+    config = config_of(
+        settings(relay=["10.0.0.19", 5433], timing={"message_max_age": 2, "standby_timeout": 3, "primary_timeout": 4})
+    )
     assert isinstance(config, Config)
     assert config.listen == (("10.0.0.11", 5480), ("10.1.0.11", 5480))
     assert config.relay == ("10.0.0.19", 5433)
@@ -83,13 +85,8 @@ def test_all_errors_are_reported_together() -> None:
         ({"addresses": [{"ip": "10.0.0.5", "prefix": 24, "kind": "rw"}]}, "must have the kind write or read"),
         ({"hooks": []}, "hooks must be a mapping"),
         ({"timing": {"late": 1}}, "timing has the unknown key 'late'"),
-        ({"timing": {"fresh": 0}}, "needs a number of seconds above 0 for 'fresh'"),
-        ({"timing": {"silent": 1.5, "lonely": 2}}, "the primary acts first"),
+        ({"timing": {"message_max_age": 0}}, "needs a number of seconds above 0 for 'message_max_age'"),
         ({"timing": {"primary_timeout": 1.5, "standby_timeout": 2}}, "the primary acts first"),
-        (
-            {"timing": {"lonely": 2, "standby_timeout": 3}},
-            "timing sets standby_timeout to 3.0 and its alias lonely to 2.0",
-        ),
         ({"timing": []}, "timing must be a mapping"),
     ],
 )
@@ -121,16 +118,14 @@ def test_an_unusable_file_is_named_in_the_error(tmp_path: Path, content: str | N
     assert str(path) in raised.value.message
 
 
-@pytest.mark.parametrize(("name", "alias"), STORED_KEYS.items())
-def test_a_timing_key_and_its_alias_are_equivalent(name: str, alias: str) -> None:
-    by_name, by_alias, by_both = (
-        config_of(settings(timing=dict.fromkeys(keys, 4.25))).timing for keys in ([name], [alias], [name, alias])
-    )
-    assert getattr(by_name, name) == 4.25
-    assert by_name == by_alias == by_both
+def test_the_timing_keys_that_releases_have_stored_are_read() -> None:
+    stored = "fresh lonely silent lagging standby_drop offer ailing slow unreachable cut_off head_start stuck tail"
+    timing = config_of(settings(timing={key: number for number, key in enumerate(stored.split(), 1)})).timing
+    assert timing == Timing(*range(1, 14))
+    assert renamed_timing({"fence_delay": 1, "typo": 2}) == {"fence_delay": 1, "typo": 2}
 
 
 def test_the_timing_derives_from_the_tolerance_unless_it_is_explicit() -> None:
     assert config_of(settings(tolerance=20)).timing.primary_timeout == 21.5
-    assert config_of(settings(tolerance=20, timing={"silent": 3})).timing.standby_timeout == 2.5
+    assert config_of(settings(tolerance=20, timing={"primary_timeout": 3})).timing.standby_timeout == 2.5
     assert "tolerance 0 is not a number of seconds" in error_of(settings(tolerance=0))

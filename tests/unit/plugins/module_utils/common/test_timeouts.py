@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
-from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STANDARD_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import (
     Explicit,
@@ -93,28 +92,33 @@ def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, ex
     assert token >= tolerance * 1000 or found.warnings
 
 
-@given(TOLERANCES, st.dictionaries(st.sampled_from(["fresh", "lonely", "silent"]), st.integers(2, 90), max_size=1))
+@given(
+    TOLERANCES,
+    st.dictionaries(
+        st.sampled_from(["message_max_age", "standby_timeout", "primary_timeout"]), st.integers(2, 90), max_size=1
+    ),
+)
 def test_the_primary_s_agent_acts_first_whichever_value_is_explicit(tolerance: float, own: dict[str, float]) -> None:
     found = derive(tolerance, Explicit(agent=own), profile=STACKS["keepalived"].inventory_rules.timeouts)
-    timing = Timing.from_stored(found.agent)
-    assert all(getattr(timing, STANDARD_KEYS[key]) == seconds for key, seconds in own.items())
+    timing = Timing(**found.agent)
+    assert all(getattr(timing, key) == seconds for key, seconds in own.items())
     assert timing.message_max_age <= timing.standby_timeout < timing.primary_timeout
     assert timing.standby_timeout >= tolerance or found.warnings
 
 
 @given(TOLERANCES)
 def test_the_windows_that_protect_commits_do_not_grow(tolerance: float) -> None:
-    timing = Timing.from_stored(derive(tolerance).agent)
+    timing = Timing(**derive(tolerance).agent)
     assert (timing.message_max_age, timing.streaming_timeout, timing.isolation_timeout) == (1.0, 1.5, 2.0)
     assert (timing.unhealthy_timeout, timing.slow_write_timeout >= 15) == (5.0, True)
 
 
-def test_an_explicit_ailing_also_limits_slowness() -> None:
-    assert derive(5, Explicit(agent={"ailing": 90})).agent["slow"] == 90
+def test_an_explicit_unhealthy_timeout_also_limits_slowness() -> None:
+    assert derive(5, Explicit(agent={"unhealthy_timeout": 90})).agent["slow_write_timeout"] == 90
 
 
 def test_the_agent_s_defaults_are_those_of_the_default_tolerance() -> None:
-    assert Timing.from_stored(derive().agent) == Timing()
+    assert Timing(**derive().agent) == Timing()
 
 
 def test_the_lowest_tolerance_is_close_to_the_first_release() -> None:
@@ -122,7 +126,11 @@ def test_the_lowest_tolerance_is_close_to_the_first_release() -> None:
     assert (found.corosync["token_ms"], found.corosync["qdevice_heartbeat_ms"]) == (1250, 900)
     assert (connection(found)["wal_sender_timeout"], connection(found)["tcp_user_timeout"]) == (5000, 5000)
     assert found.drbd == {"timeout": 40, "ping_int": 5, "connect_int": 5, "ping_timeout": 20}
-    assert (found.agent["lonely"], found.agent["silent"], found.agent["unreachable"]) == (2, 2.5, 3)
+    assert (found.agent["standby_timeout"], found.agent["primary_timeout"], found.agent["client_network_timeout"]) == (
+        2,
+        2.5,
+        3,
+    )
 
 
 def test_backups_and_subscribers_keep_a_long_timeout() -> None:

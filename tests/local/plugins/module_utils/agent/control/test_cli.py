@@ -120,14 +120,13 @@ def test_the_daemon_exits_on_an_unusable_configuration(tmp_path: Path, capsys: p
     assert "none.json" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("option", ["--check-config", "--only-read-it"])
-def test_a_configuration_can_be_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str], option: str) -> None:
+def test_a_configuration_can_be_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """An invalid one would stop both agents, and no node would have the write VIP."""
     path = tmp_path / "agent.json"
     path.write_text(json.dumps(settings()), "utf-8")
-    assert cli.main(["run", option, "--config", str(path)]) == 0
-    path.write_text(json.dumps(settings(timing={"lonely": 30, "silent": 20})), "utf-8")
-    assert cli.main(["run", option, "--config", str(path)]) == 1
+    assert cli.main(["run", "--check-config", "--config", str(path)]) == 0
+    path.write_text(json.dumps(settings(timing={"standby_timeout": 30, "primary_timeout": 20})), "utf-8")
+    assert cli.main(["run", "--check-config", "--config", str(path)]) == 1
     assert "standby_timeout < primary_timeout" in capsys.readouterr().err
 
 

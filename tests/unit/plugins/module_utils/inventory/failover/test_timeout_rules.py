@@ -69,8 +69,12 @@ def test_timeouts_with_which_corosync_detects_first_are_accepted(count: int, val
         (2, {"corosync_token_ms": "1s"}, "'1s' is not a number"),
         (2, {"corosync_token_ms": True}, "True is not a number"),
         (2, {"corosync_consensus_ms": -1}, "-1 is not a number"),
-        (2, {"failover_agent_timing": {"silent": "long"}}, "failover_agent_timing: silent: 'long' is not a number"),
-        (2, {"failover_agent_timing": {"silent": 8, "primary_timeout": 9}}, "to 9.0 and its alias silent to 8.0"),
+        (
+            2,
+            {"failover_agent_timing": {"fence_delay": "long"}},
+            "failover_agent_timing: fence_delay: 'long' is not a number",
+        ),
+        (2, {"failover_agent_timing": {"silent": 8}}, "unknown key 'silent'; the keys are client_network_timeout"),
     ],
 )
 def test_unsafe_or_invalid_timeouts_are_refused(count: int, values: dict[str, Any], words: str) -> None:
@@ -99,9 +103,8 @@ def test_an_explicit_value_that_shortens_the_tolerance_gives_one_warning() -> No
     assert timing_warnings(nodes(), PACEMAKER) == []
     (warning,) = timing_warnings(nodes(**timeout("7s")), PACEMAKER)
     assert "token timeout is lowered to 4700 ms" in warning
-    for key in ("primary_timeout", "silent"):
-        (warning,) = timing_warnings(nodes(failover_agent_timing={key: 3}), {"stack": "vote"})
-        assert "standby_timeout is 2.5 s and primary_timeout is 3 s" in warning
+    (warning,) = timing_warnings(nodes(failover_agent_timing={"primary_timeout": 3}), {"stack": "vote"})
+    assert "standby_timeout is 2.5 s and primary_timeout is 3 s" in warning
 
 
 @pytest.mark.parametrize("playbook", ["add_standby", "deploy", "reload", "rolling_restart"])
