@@ -172,9 +172,6 @@ docs: venv ## Lint the plugin documentation and the changelog, and build the man
 reference: venv ## Regenerate docs/reference from the code
 	PYTHONPATH=$(COLLECTIONS) python tools/reference.py
 
-.PHONY: molecule
-molecule: test-core ## The same as test-core
-
 # The inventory of each scenario whose name differs from it.
 STACK_OF_default = pacemaker
 STACK_OF_drbd_operations = drbd

@@ -47,10 +47,3 @@ plugin_routing:
       action_plugin: pgha.cluster.cluster_check
     cluster_verify_check:
       action_plugin: pgha.cluster.cluster_check
-    # Former names.
-    crm_attribute_mend:
-      redirect: pgha.cluster.crm_attribute_workaround
-    crm_claim:
-      redirect: pgha.cluster.crm_force_promote
-    drbd_claim:
-      redirect: pgha.cluster.drbd_force_promote

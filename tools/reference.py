@@ -123,14 +123,11 @@ def playbooks() -> Iterator[str]:
         if options:
             yield "Options: " + ", ".join(f"[`{name}`](variables.md#{name})" for name in options) + "."
     yield "## Internal playbooks"
-    yield (
-        f"You need not call {_code(internal)}. They keep working for playbooks that already import them. Those in "
-        "`playbooks/private` may change in any release."
-    )
+    yield f"The others import {_code(internal)} and those in `playbooks/private`, which may change in any release."
 
 
 def plugins() -> Iterator[str]:
-    """List the modules that are useful on their own, and then the plumbing."""
+    """List the modules that are useful on their own."""
     yield "# Modules and filters"
     yield "The [playbooks](playbooks.md) need no knowledge of these. `ansible-doc pgha.cluster.<name>` has the details."
     documented = {
@@ -142,10 +139,7 @@ def plugins() -> Iterator[str]:
     rows = ((f"`{name}`", page["short_description"]) for name, page in documented.items() if name not in internal)
     yield table(("Module", "Purpose"), rows)
     yield "## Internal"
-    yield "These are steps of the collection's playbooks. They keep working for playbooks that already call them."
-    yield f"Modules: {_code(internal)}."
-    yield f"Filters: {_code(sorted(path.stem for path in (ROOT / 'plugins/filter').glob('[!_]*.yml')))}."
-    yield "A module or filter whose name begins with an underscore is private, and may change in any release."
+    yield "The other modules and all filters are steps of the collection's playbooks, and may change in any release."
 
 
 def _arguments(parser: argparse.ArgumentParser) -> list[tuple[str, str]]:

@@ -61,13 +61,5 @@ author:
   - pgha.cluster contributors (@pgha)
 options: {}
 notes:
-  - Internal. It is a step of the collection's playbooks, and keeps working for playbooks that already call it.
-"""
-
-    PRIVATE = r"""
-author:
-  - pgha.cluster contributors (@pgha)
-options: {}
-notes:
-  - Private to the collection. It may change in any release.
+  - Internal. It is a step of the collection's playbooks, and may change in any release.
 """

@@ -87,14 +87,8 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "authorities": authorities,
             "connection_strings": connection_strings,
             "hba_bypasses": hba_bypasses,
-            "own_tls": own_tls,
             "pool_passwd": pool_passwd,
-            "poolers": proxy_layout.poolers,
             "pooling": pooling,
-            "proxies": proxies,
-            "proxy_access": proxy_access,
-            "tls_names": tls_names,
         }

@@ -11,7 +11,7 @@ DOCUMENTATION:
   positional: variables, ca_file
   options:
     _input:
-      description: The result of P(pgha.cluster.proxies#filter).
+      description: The value of C(pgha_config.proxies).
       type: dict
       required: true
     variables:

@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - For the status. Unlike P(pgha.cluster.proxy_access#filter) it returns nothing if a variable is invalid.
+    - For the status. Unlike C(pgha_config.proxy_access) it returns nothing if a variable is invalid.
   positional: topology
   options:
     _input:
@@ -15,7 +15,7 @@ DOCUMENTATION:
       type: dict
       required: true
     topology:
-      description: The result of P(pgha.cluster.topology#filter).
+      description: The value of C(pgha_topology).
       type: dict
       required: true
 EXAMPLES: |

@@ -12,22 +12,9 @@ from typing import Any
 
 from ..module_utils.common.text.status_query import query
 from ..module_utils.inventory.backup.layout import backup_layout
-from ..module_utils.inventory.topology import discovered_of, known_ids, observed_of, servers_of, topology
+from ..module_utils.inventory.topology import discovered_of, observed_of, topology
 from ..module_utils.inventory.variables import canonical, canonical_server
 from ..plugin_utils.filter_errors import filter_errors
-
-
-def servers(
-    hostvars: Any,
-    database: list[str],
-    vote: list[str] | None = None,
-    leaving: str = "",
-    proxy: Sequence[str] = (),
-    *,
-    backup: Sequence[str] = (),
-) -> list[dict[str, Any]]:
-    """Return the hosts of a cluster with their inventory variables, without the node that is being removed."""
-    return servers_of(hostvars, database, vote or [], leaving, proxy, backup=backup)
 
 
 def cluster_topology(
@@ -106,15 +93,11 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "servers": servers,
-            "topology": cluster_topology,
             "discovered": discovered_of,
             "observed": observed_of,
-            "node_ids": known_ids,
             "disks": disks,
             "since": since,
             "_probed": probed,
-            "how_to_call": how_to_call,
             "backup_layout": backup_layout,
             "status_query": status_query,
         }

@@ -15,7 +15,7 @@ DOCUMENTATION:
       type: dict
       required: true
     topology:
-      description: The result of P(pgha.cluster.topology#filter).
+      description: The value of C(pgha_topology).
       type: dict
       required: true
 

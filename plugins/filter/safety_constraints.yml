@@ -8,25 +8,20 @@ DOCUMENTATION:
     - pgha.cluster contributors (@pgha)
   description:
     - Status reports drift if one of these is missing from the CIB or has been changed.
-    - This filter is private to the collection, and may change in any release.
-  positional: mode, vips
+  positional: vips
   options:
     _input:
       description: How the data is replicated.
       type: str
       choices: [streaming, drbd]
       required: true
-    mode:
-      description: Accepted, and not used.
-      type: str
-      default: sync
     vips:
       description: The kinds of VIP.
       type: list
       elements: str
       default: []
 EXAMPLES: |
-  constraints: "{{ 'streaming' | pgha.cluster.safety_constraints('sync', ['write']) }}"
+  constraints: "{{ 'streaming' | pgha.cluster.safety_constraints(['write']) }}"
 RETURN:
   _value:
     description: One constraint per line, in crmsh syntax.

@@ -38,9 +38,8 @@ def exporter_port(job: str) -> int:
     return EXPORTER_PORTS[job]
 
 
-def safety_constraints(replication: str, mode: str = "sync", vips: Collection[str] = ()) -> str:
+def safety_constraints(replication: str, vips: Collection[str] = ()) -> str:
     """Return the constraints that status checks, in crmsh syntax."""
-    del mode  # A released option, on which no constraint depends.
     return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(vips)))
 
 
@@ -58,9 +57,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "capabilities": capabilities,
             "exporter_port": exporter_port,
-            "health_sources": health_sources,
             "safety_constraints": safety_constraints,
             "export_primitives": primitives,
             "vrrp_instances": vrrp_instances,

@@ -13,7 +13,7 @@ description:
   - The steps of the role C(etcd). Run each on all members before the next one.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   step:
     description: V(inspect) reads the local data. V(run) starts or restarts a member that has data. V(join) forms a

@@ -14,7 +14,7 @@ description:
   - It takes the secrets from variables and not from options, so that its refusals need not be hidden.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

@@ -13,7 +13,7 @@ description:
   - It returns secrets, and so refuses to run without C(no_log).
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   cluster:
     description: The name of the cluster.

@@ -13,7 +13,7 @@ description:
   - The work is done by a detached job. A call waits at most ten seconds for it, so repeat it until RV(finished).
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

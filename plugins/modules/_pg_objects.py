@@ -11,7 +11,7 @@ module: _pg_objects
 short_description: Create the cluster's own roles and objects in PostgreSQL
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 description:
   - Runs as C(postgres) on a writable primary. The server logs none of its statements.
 options:

@@ -11,7 +11,7 @@ module: _pgdata
 short_description: Initialise a data directory, or create a placeholder for one
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 description:
   - Never changes existing data. With O(initdb), it has to run as C(postgres).
 options:

@@ -13,7 +13,7 @@ description:
   - Does nothing where the resource agent is not installed.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   state:
     description: V(primary) starts a term of this node without an election. V(rebuilt) withdraws its vote until the

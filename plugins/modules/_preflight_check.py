@@ -13,7 +13,7 @@ description:
   - Runs on the controller. It does not fail, so that the playbook can print the whole report.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   hosts:
     description: The C(name) of each host, whether it is a C(node), its C(facts), the C(problems) of its variables,

@@ -13,7 +13,7 @@ description:
   - Needs nothing but Python, and leaves nothing behind.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   addresses:
     description: The addresses that it should have.

@@ -15,7 +15,7 @@ author:
   - pgha.cluster contributors (@pgha)
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 """
 
 EXAMPLES = r"""

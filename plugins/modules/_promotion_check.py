@@ -13,7 +13,7 @@ description:
   - Runs on the controller, and changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   target:
     description: The node that the operator has chosen.

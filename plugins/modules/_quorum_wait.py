@@ -13,7 +13,7 @@ description:
   - Runs on a node. A host may reboot only while the other nodes, the witness and all ZooKeeper servers vote.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
   - pgha.cluster.instance.member
 options:
   timeout:

@@ -13,7 +13,7 @@ description:
   - Reads the package lists as they are, and does not refresh them.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   updates:
     description: Whether to look for updates.

@@ -12,7 +12,7 @@ short_description: Take a host out of its cluster for good
 description:
   - One step of C(remove_cluster.yml) or C(remove_standby.yml). It deletes no data and no backup.
 extends_documentation_fragment:
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 attributes:
   check_mode:
     support: none

@@ -15,7 +15,7 @@ description:
     C(topology) and C(timeouts). A key that depends on facts or cannot be resolved is evaluated when a task reads it.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   validate:
     description:

@@ -13,7 +13,7 @@ description:
   - Long work runs detached and survives a lost connection. Repeat the call until RV(finished) is true.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

@@ -13,7 +13,7 @@ description:
   - A standby cannot change its catalog, so a detached process waits for the promotion. It survives a lost connection.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

@@ -14,7 +14,7 @@ description:
     secret.
 extends_documentation_fragment:
   - pgha.cluster.attributes
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   path:
     description: The archive to write.

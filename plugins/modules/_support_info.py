@@ -13,7 +13,7 @@ description:
   - The result is not yet free of secrets, so run it with C(no_log).
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
-  - pgha.cluster.attributes.private
+  - pgha.cluster.attributes.internal
 options:
   hours:
     description: How far the logs go back.

@@ -17,12 +17,12 @@ extends_documentation_fragment:
   - pgha.cluster.attributes.internal
 options:
   bypasses:
-    description: The key C(bypasses) of the result of the filter P(pgha.cluster.proxy_access#filter).
+    description: The key C(bypasses) of C(pgha_config.proxy_access).
     type: list
     elements: str
     required: true
   layout:
-    description: The result of the filter P(pgha.cluster.proxies#filter).
+    description: The value of C(pgha_config.proxies).
     type: dict
     required: true
   networks:

@@ -21,7 +21,7 @@ attributes:
     support: none
 options:
   servers:
-    description: The result of the filter P(pgha.cluster.servers#filter).
+    description: The value of C(pgha_config.servers).
     type: raw
     required: true
   values:
@@ -36,7 +36,7 @@ requirements:
 EXAMPLES = r"""
 - name: Check the inventory
   pgha.cluster.cluster_check:
-    servers: "{{ hostvars | pgha.cluster.servers(groups['pgha_database'], groups['pgha_vote']) }}"
+    servers: "{{ pgha_config.servers }}"
     values:
       stack: "{{ pgha_stack }}"
       cluster_name: "{{ pgha_cluster_name }}"

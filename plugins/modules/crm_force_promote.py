@@ -17,7 +17,6 @@ description:
   - If it runs on that node, it also starts a new term in the record of C(ocf:pgha:pgsql), without which the node is
     not promoted.
   - Makes no safety checks. M(pgha.cluster.cluster_failover_check) decides whether the node may be promoted.
-  - The former name C(pgha.cluster.crm_claim) still works.
 notes:
   - Requires C(cibadmin) and a running cluster on this node.
 extends_documentation_fragment:

@@ -54,8 +54,6 @@ options:
       - /usr/bin/pgha-agent
       - /usr/lib/pgha
       - /usr/lib/ocf/resource.d
-      - /usr/sbin/crm_attribute
-      - /var/lib/dpkg/diversions
       - /var/lib/dpkg/status
       - /var/lib/dpkg/updates
       - /var/lib/postgresql/.pgpass
@@ -183,8 +181,6 @@ TREES = [
     "/usr/bin/pgha-agent",
     "/usr/lib/pgha",
     "/usr/lib/ocf/resource.d",
-    "/usr/sbin/crm_attribute",
-    "/var/lib/dpkg/diversions",
     "/var/lib/dpkg/status",
     "/var/lib/dpkg/updates",
     "/var/lib/postgresql/.pgpass",

@@ -19,7 +19,6 @@ description:
     UpToDate, after which Pacemaker would promote it automatically, and again afterwards. If the procedure is
     interrupted in between, a returning peer continues as if no promotion had been requested.
   - Changes nothing while the disk is connected to an UpToDate peer, because DRBD then knows which data is newer.
-  - The former name C(pgha.cluster.drbd_claim) still works.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal

@@ -17,13 +17,11 @@ import contextlib
 import functools
 import logging
 import math
-import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres.local.disk_probe import HANG_SECONDS, DiskWatch
 from ..postgres.local.processes import ExitWatcher, Processes
 from ..runtime.loop import Worker, run_workers
 
@@ -31,7 +29,7 @@ LOG = logging.getLogger("pgha-watch")
 """Logs to standard error, which systemd sends to the journal."""
 POLL_SECONDS = 0.5
 REPORT_SECONDS = 30
-USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER [HUNG_DISK_MARKER]"
+USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER"
 
 
 class Watch:
@@ -39,14 +37,11 @@ class Watch:
 
     :param directory: returns the data directory, once it is known.
     :param report: called with the description of a failure.
-    :param mark: if given, the disk is probed too, and this file exists while it hangs.
     """
 
-    def __init__(self, directory: Callable[[], Path | None], report: Callable[[str], None], mark: str = "") -> None:
-        self._directory, self._report, self._mark, self._exits = directory, report, mark, ExitWatcher()
-        self._disks = DiskWatch(directory)
+    def __init__(self, directory: Callable[[], Path | None], report: Callable[[str], None]) -> None:
+        self._directory, self._report, self._exits = directory, report, ExitWatcher()
         self.workers = [Worker("postmaster", self.step, self._exits.handles)]
-        self.workers += [self._disks.worker, Worker("disk", self._probe)] if mark else []
 
     def step(self) -> float:
         """Report the last postmaster if it has crashed, and look for the next."""
@@ -56,15 +51,6 @@ class Watch:
         if self._exits.postmaster(processes) != before and before and processes.has_crashed(before.pid):
             self._report(f"PostgreSQL (process {before.pid}) died")
         return math.inf if self._exits.handles() else POLL_SECONDS
-
-    def _probe(self) -> float:
-        hung = [disk for disk in self._disks.read() if disk.stalled_for(time.monotonic()) > HANG_SECONDS]
-        if not hung:
-            Path(self._mark).unlink(missing_ok=True)
-        elif not Path(self._mark).exists():
-            Path(self._mark).touch()
-            self._report(f"the disk of {hung[0].mount} is not responding")
-        return POLL_SECONDS
 
 
 def fail_command(resource: str, server: str) -> list[str]:
@@ -84,9 +70,9 @@ def report_failure(resource: str, server: str, why: str) -> None:
 def main(arguments: Sequence[str]) -> int:
     """Run until killed; the exit status is 2 for invalid arguments."""
     logging.basicConfig(format="%(message)s")
-    if len(arguments) not in (3, 4):
+    if len(arguments) != 3:
         LOG.error(USAGE)
         return 2
-    directory, resource, server, *marks = arguments
-    watch = Watch(lambda: Path(directory), functools.partial(report_failure, resource, server), *marks)
+    directory, resource, server = arguments
+    watch = Watch(lambda: Path(directory), functools.partial(report_failure, resource, server))
     return run_workers(watch.workers)

@@ -72,7 +72,7 @@ def normalise(name: str, value: Any) -> Any:
 
 
 def canonical_server(server: Any) -> Any:
-    """Normalise one element of what the filter ``pgha.cluster.servers`` returns."""
+    """Normalise one element of ``pgha_config.servers``."""
     if not isinstance(server, Mapping):
         return server
     # The key backup marks a member of that group, and is not the variable.

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from typing import Any
 
 Host = Mapping[str, Any]
-"""One element of what the filter ``pgha.cluster.servers`` returns."""
+"""One element of ``pgha_config.servers``."""
 
 # Management comes first, because the witness is needed exactly when the public network is cut.
 WITNESS_NETWORKS = ("management", "public", "replication")

@@ -10,7 +10,7 @@ argument_specs:
       common_proxy_layout:
         type: dict
         default: {}
-        description: The result of the filter C(pgha.cluster.proxies).
+        description: The value of C(pgha_config.proxies).
       common_proxy_router_id:
         type: int
         default: 61

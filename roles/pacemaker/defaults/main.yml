@@ -10,5 +10,5 @@ pacemaker_upholds: []
 pacemaker_waits_for: ""
 # A command that shortens the stop of this node's resources. It runs before Pacemaker stops, also at a reboot, and may take minutes.
 pacemaker_before_stop: ""
-# The node runs ocf:pgha:pgsql, which needs no crm_attribute workaround, and whose pgha-guard does the work of pgha-recall.
+# The node runs ocf:pgha:pgsql, whose pgha-guard does the work of pgha-recall.
 pacemaker_with_guard: false

@@ -4,8 +4,7 @@ argument_specs:
   main:
     short_description: The Pacemaker cluster resource manager
     description:
-      - Installs Pacemaker with the tools that its resource agents need, works around a crm_attribute that misparses a promotion
-        score of -INFINITY, and starts Pacemaker. It configures no resources.
+      - Installs Pacemaker with the tools that its resource agents need, and starts it. It configures no resources.
     options:
       pacemaker_enabled:
         description: Whether Pacemaker starts at boot.
@@ -29,7 +28,7 @@ argument_specs:
         type: str
         default: ""
       pacemaker_with_guard:
-        description: The node runs pgha-guard, and needs neither the crm_attribute workaround nor a resident pgha-recall.
+        description: The node runs pgha-guard, and needs no resident pgha-recall.
         type: bool
         default: false
         version_added: 0.4.0

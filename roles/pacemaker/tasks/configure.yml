@@ -1,9 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Work around the crm_attribute promotion score bug
-  pgha.cluster.crm_attribute_workaround:
-  when: not pacemaker_with_guard | bool
-
 # Pacemaker reads these only at startup. It is not restarted for them, because that would stop its resources.
 - name: Set Pacemaker's environment
   ansible.builtin.lineinfile:

@@ -28,9 +28,8 @@ __postgresql_syncs_slots: >-
 __postgresql_slot_settings:
   sync_replication_slots: true
   hot_standby_feedback: true
-# PGOPTIONS for the cluster's own scripts: as postgres, and as an unprivileged role.
+# PGOPTIONS for the cluster's own scripts.
 __postgresql_session: "{{ postgresql_version | pgha.cluster.session_options }}"
-__postgresql_unprivileged_session: "{{ postgresql_version | pgha.cluster.session_options(superuser=false) }}"
 
 __postgresql_try: /usr/local/sbin/pgha-try
 

@@ -26,8 +26,6 @@ __stack_pacemaker_guard_files:
   - path: /etc/systemd/system/pgha-guard.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
-# The path that the resource agent checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
-__stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if pgha_config.stack == 'pacemaker' else '' }}"
 # The directory of PGSQL.lock and of the replication settings. Not configurable: postgresql.conf would keep including a stale file.
 __stack_pacemaker_state: /var/lib/pgha
 # Flushes dirty buffers before a stop, while clients still work. If the shutdown checkpoint took minutes, the resource agent would

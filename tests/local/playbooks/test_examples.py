@@ -19,12 +19,12 @@ def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path
     cluster = ExampleCluster(Example(name, "unused", "10.199"), tmp_path)
     cluster.fill_in_secrets("secret")
     assert not [path for path in cluster.inventory.rglob("*.yml") if DOCUMENTATION_SUBNETS.search(path.read_text())]
-    cluster.playbooks.must("refuse")
+    cluster.playbooks.must("validate")
 
 
 @pytest.mark.parametrize("name", [name for name in EXAMPLES if name != "patroni"])
 def test_a_password_that_was_not_filled_in_is_named(name):
-    refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("refuse")
+    refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("validate")
     fencing = "db1: pgha_fence_devices: secrets.password is missing or empty"
     assert refused.rc != 0
     assert ("pgha_users" if name == "cloud" else fencing) in refused.output

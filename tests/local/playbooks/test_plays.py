@@ -17,11 +17,11 @@ from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 PLAYBOOKS = PROJECT / "playbooks"
-NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")
+NO_VERBS = ("converge", "lab", "refuse", "validate", "set_up", "set_up_backups")
 INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
 COMPARE_NOTHING = (
     # They leave the cluster as it is.
-    *("backup", "discover", "drbd_verify", "find_transactions", "monitoring_config", "preflight", "recover_data"),
+    *("backup", "drbd_verify", "find_transactions", "monitoring_config", "preflight", "recover_data"),
     *("recover_secrets", "status", "support_bundle", "verify_backup", "verify_data"),
     # The operator asks for the harm, or it is already there.
     *("drbd_resolve_split_brain", "drill", "fence_check", "maintenance", "remove_cluster"),
@@ -49,7 +49,7 @@ def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
         assert not read or "vars/cluster.yml" in str(play.get("vars_files")), (play["name"], read)
 
 
-@pytest.mark.parametrize("verb", [*VERBS, "confirm", "converge", "refuse"])
+@pytest.mark.parametrize("verb", [*VERBS, "validate"])
 def test_a_playbook_begins_with_the_task_that_resolves_the_configuration_and_refuses_a_limit(verb: str) -> None:
     assert "pgha.cluster._resolve" in plays(f"{verb}.yml")[0]["tasks"][0]
 
@@ -65,7 +65,7 @@ def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(v
         assert play.get("environment") == wanted, play["name"]
 
 
-@pytest.mark.parametrize("verb", sorted({*VERBS, "converge"} - set(INSTALL_NO_SECRET)))
+@pytest.mark.parametrize("verb", sorted(set(VERBS) - set(INSTALL_NO_SECRET)))
 def test_the_secrets_are_compared_with_the_hosts_as_soon_as_they_are_read(verb: str) -> None:
     texts = map(repr, plays(f"{verb}.yml"))
     reading = [text for text in texts if "pgha.cluster.secrets" in text or "check_identity.yml" in text]

@@ -45,9 +45,9 @@ def played(place: Path, verb: str, *options: str, inventory: str = "", **variabl
 
 
 def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
-    clean = played(tmp_path, "refuse")
+    clean = played(tmp_path, "validate")
     assert "failed=0" in clean
-    ordinary = played(tmp_path, "refuse", "-e", EXTRA, inventory=ORDINARY)
+    ordinary = played(tmp_path, "validate", "-e", EXTRA, inventory=ORDINARY)
     # The hosts finish in any order.
     assert sorted(ordinary.splitlines()) == sorted(clean.splitlines())
 
@@ -60,7 +60,7 @@ def test_status_expects_the_same_cluster(tmp_path: Path) -> None:
 
 
 def test_an_invalid_option_is_refused_before_anything_acts_on_it(tmp_path: Path) -> None:
-    assert "Invalid value 'flase' for pgha_keep_copy" in played(tmp_path, "refuse", "-e", "pgha_keep_copy=flase")
+    assert "Invalid value 'flase' for pgha_keep_copy" in played(tmp_path, "validate", "-e", "pgha_keep_copy=flase")
 
 
 def test_values_for_configuration_files_are_refused_on_the_controller(tmp_path: Path) -> None:
@@ -87,7 +87,7 @@ def test_values_for_configuration_files_are_refused_on_the_controller(tmp_path: 
     ],
 )
 def test_a_spelling_gets_nothing_past_validation(tmp_path: Path, variables: dict[str, Any], problem: str) -> None:
-    assert problem in played(tmp_path, "refuse", **variables)
+    assert problem in played(tmp_path, "validate", **variables)
 
 
 def test_a_warning_about_all_nodes_is_given_once() -> None:

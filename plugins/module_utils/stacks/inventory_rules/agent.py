@@ -122,7 +122,6 @@ class VoteRules(AgentRules):
             )
             return
         witness, port = inventory.witnesses[0], inventory.values["relay_port"]
-        # Before 2.19, ansible-core turns a templated number into a string.
         if not str(port).isdecimal() or int(port) not in PORTS:
             yield Problem("pgha_relay_port", f"{port!r} is not a port from {PORTS[0]} to {PORTS[-1]}")
         elif int(port) == QNETD_PORT:

@@ -13,7 +13,7 @@ UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_passwo
 
 def validate(tmp_path, name, text):
     (tmp_path / name).write_text(text)
-    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / name).run("refuse")
+    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / name).run("validate")
 
 
 def test_what_cannot_be_resolved_or_parsed_is_refused_without_quoting_it(tmp_path):

@@ -10,14 +10,15 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.inventory import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.inventory import FilterModule, cluster_topology, how_to_call
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import servers_of
 
 FILTERS = FilterModule().filters()
 
 
 def test_servers_keeps_what_the_operator_wrote() -> None:
     hostvars = {"n1": {"pgha_addresses": "nonsense"}, "v1": {}}
-    found = FILTERS["servers"](hostvars, ["n1"], ["v1"])
+    found = servers_of(hostvars, ["n1"], ["v1"])
     assert [(one["name"], one["role"], one["addresses"]) for one in found] == [
         ("n1", "database", "nonsense"),
         ("v1", "vote", {}),
@@ -30,7 +31,7 @@ def test_topology_names_the_server_that_has_no_address() -> None:
         {"name": "v1", "role": "vote", "addresses": {}, "fence_devices": []},
     ]
     with pytest.raises(AnsibleFilterError, match="v1"):
-        FILTERS["topology"](servers, {"public": "10.0.0.0/24"}, {})
+        cluster_topology(servers, {"public": "10.0.0.0/24"}, {})
 
 
 FAILURES = [
@@ -98,11 +99,11 @@ def test_a_node_without_a_result_is_unreachable() -> None:
 def test_a_command_uses_the_shorter_form_of_each_path(
     program: str, sources: list[str], options: str, expected: str
 ) -> None:
-    called = FILTERS["how_to_call"]("/srv/pgha/playbooks", program, sources, options, "/srv/pgha")
+    called = how_to_call("/srv/pgha/playbooks", program, sources, options, "/srv/pgha")
     assert called == f"{min(program, program.removeprefix('/srv/pgha/'), key=len)} {expected}"
 
 
 def test_an_installed_collection_is_called_by_its_name(tmp_path: Path) -> None:
     (tmp_path / "MANIFEST.json").touch()
-    called = FILTERS["how_to_call"](str(tmp_path / "playbooks"), "/bin/ansible-playbook", ["/srv/mine"], "", "/srv")
+    called = how_to_call(str(tmp_path / "playbooks"), "/bin/ansible-playbook", ["/srv/mine"], "", "/srv")
     assert called == "/bin/ansible-playbook -i mine pgha.cluster."

@@ -12,14 +12,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.daemons import postmaster_watch
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.postmaster_watch import (
     Watch,
     fail_command,
     main,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
-from ansible_collections.pgha.cluster.tests.support.local.disks import hung, small_disk
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SECONDS = 30
@@ -84,15 +82,3 @@ def test_the_failure_command() -> None:
 def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:
     assert main(["/data"]) == 2
     assert "usage" in caplog.text
-
-
-def test_a_hung_disk_is_marked_and_reported_once(tmp_path, monkeypatch):
-    monkeypatch.setattr(postmaster_watch, "HANG_SECONDS", 0)
-    mark, reports = tmp_path / "mark", []
-    with small_disk(tmp_path / "disk") as disk:
-        _postmaster, search, probe = Watch(lambda: disk, reports.append, str(mark)).workers
-        search.step()
-        with hung(disk):
-            wait_until(lambda: probe.step() and mark.exists() and probe.step(), SECONDS, "it is marked")
-        wait_until(lambda: probe.step() and not mark.exists(), SECONDS, "it works again")
-    assert reports == [f"the disk of {disk} is not responding"]
