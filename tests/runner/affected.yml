@@ -11,7 +11,6 @@
     - meta/*
     - playbooks/*confirm.yml
     - playbooks/*discover.yml
-    - playbooks/refuse.yml
     - playbooks/validate.yml
     - playbooks/*status.yml
     - playbooks/tasks/await_recovery.yml
@@ -40,7 +39,6 @@
     - roles/common/*
   run: [journey-minimal, journey-vote, cluster/]
 - paths:
-    - playbooks/converge.yml
     - playbooks/deploy.yml
     - playbooks/set_up.yml
     - playbooks/private/*
