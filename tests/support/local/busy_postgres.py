@@ -20,7 +20,13 @@ from ..servers.lab import wait_until
 from .postgres import OWNER, LocalPostgres, local_postgres
 
 SEGMENT = 2**20
-SETTINGS = ("wal_keep_size = 0", "min_wal_size = 4MB", "wal_retrieve_retry_interval = 100ms", "autovacuum = off")
+SETTINGS = (
+    "wal_keep_size = 0",
+    "min_wal_size = 4MB",
+    "max_wal_size = 1GB",
+    "wal_retrieve_retry_interval = 100ms",
+    "autovacuum = off",
+)
 WRITE = """INSERT INTO ledger DEFAULT VALUES;
 SELECT count(pg_logical_emit_message(true, 'load', repeat('x', 1000))) FROM generate_series(1, 50);
 """
@@ -32,10 +38,7 @@ gateway.load_driver()
 @contextlib.contextmanager
 def small_segments(*settings: str) -> Iterator[LocalPostgres]:
     """Run a primary that keeps no more WAL than it must, with the table that :func:`load` writes to."""
-    with local_postgres() as server:
-        server.stop()
-        server.must("pg_resetwal", "--wal-segsize=1", server.data)
-        server.start(*SETTINGS, *settings)
+    with local_postgres(*SETTINGS, *settings, segment_megabytes=1) as server:
         server.sql("CREATE TABLE ledger (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY)")
         yield server
 

@@ -24,6 +24,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.proces
 from ..servers.lab import wait_until
 
 OWNER = "postgres"
+# To change the user itself, Popen would fork all of pytest, which costs more than most of these programs.
+AS_OWNER = ("setpriv", f"--reuid={OWNER}", f"--regid={OWNER}", "--clear-groups")
 
 
 def binaries() -> Path:
@@ -62,12 +64,9 @@ class LocalPostgres:
         """Start one of PostgreSQL's programs, or any other by its absolute path, as the owner."""
         place = {"PGHOST": str(self.directory), "PGPORT": str(self.port), "PGUSER": OWNER, "PGDATABASE": "postgres"}
         return subprocess.Popen(
-            [str(self.bin / program), *map(str, words)],
+            [*AS_OWNER, str(self.bin / program), *map(str, words)],
             env={"PATH": "/usr/bin:/bin", "LC_ALL": "C", **place, **environment},
             cwd=self.directory,
-            user=OWNER,
-            group=OWNER,
-            extra_groups=[],
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             text=True,
@@ -121,18 +120,21 @@ class LocalPostgres:
 
 
 @functools.cache
-def _new_data_directory(programs: Path) -> Path:
+def _new_data_directory(programs: Path, segment_megabytes: int) -> Path:
     """Run initdb once per process, because a copy costs a tenth as much. All copies have one system identifier."""
     directory = Path(tempfile.mkdtemp(prefix="pgha-", dir="/tmp"))
     atexit.register(shutil.rmtree, directory)
     shutil.chown(directory, OWNER, OWNER)
     template = LocalPostgres(directory, programs)
-    template.must("initdb", "-D", template.data, "--no-sync", "--auth=trust", "--data-checksums", "-E", "UTF8")
+    options = ("--no-sync", "--auth=trust", "--data-checksums", "--encoding=UTF8", f"--wal-segsize={segment_megabytes}")
+    template.must("initdb", "-D", template.data, *options)
     return template.data
 
 
 @contextlib.contextmanager
-def local_postgres(*settings: str, programs: Path | None = None) -> Iterator[LocalPostgres]:
+def local_postgres(
+    *settings: str, programs: Path | None = None, segment_megabytes: int = 16
+) -> Iterator[LocalPostgres]:
     """Run a new primary. Afterwards every process in its directory is killed."""
     programs = programs or binaries()
     # Not pytest's tmp_path, which PostgreSQL's user cannot enter.
@@ -140,13 +142,13 @@ def local_postgres(*settings: str, programs: Path | None = None) -> Iterator[Loc
         shutil.chown(name, OWNER, OWNER)
         server = LocalPostgres(Path(name), programs)
         try:
-            server.must("/bin/cp", "--archive", _new_data_directory(programs), server.data)
+            server.must("/bin/cp", "--archive", _new_data_directory(programs, segment_megabytes), server.data)
             server.start("shared_buffers = 16MB", "shared_memory_type = mmap", *settings)
             yield server
         finally:
             for pid_file in server.directory.glob("*/postmaster.pid"):
                 server.spawn("pg_ctl", "stop", "-D", pid_file.parent, "-m", "immediate").communicate()
-            for process in Path("/proc").glob("[0-9]*"):
+            for process in Path("/proc").iterdir():
                 with contextlib.suppress(OSError):
-                    if (process / "cwd").readlink().is_relative_to(name):
+                    if process.name.isdigit() and (process / "cwd").readlink().is_relative_to(name):
                         os.kill(int(process.name), signal.SIGKILL)
