@@ -16,6 +16,7 @@ SCHEMA = (
     "CREATE EXTENSION citext",
     *(f"CREATE TABLE of_{kind} AS SELECT unnest(ARRAY{list(TWINS[kind])})::{kind} AS value" for kind in TWINS),
     "CREATE TABLE exact AS SELECT 1 AS n, 'a' AS word, 1::numeric(5, 2) AS price",
+    "CREATE TABLE inexact AS SELECT 1.0 AS value",
     "CREATE TABLE sales (at timestamptz PRIMARY KEY, price int)",
     "INSERT INTO sales VALUES ('2020-01-01 23:00Z', 10), ('2020-01-02 01:00Z', 20)",
     "CREATE MATERIALIZED VIEW days AS SELECT at::date AS day, at::date::text AS shown, sum(price), "
@@ -26,12 +27,19 @@ SCHEMA = (
 )
 
 
-@pytest.fixture(name="pair", scope="module")
+@contextlib.contextmanager
 def following():
     with pair_with(*SCHEMA) as pair, pytest.MonkeyPatch.context() as patch:
         patch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])
         pair.follow("left_behind", "replica_identity_full")
         yield pair
+
+
+@pytest.fixture(scope="module")
+def pair():
+    """For the tests in which the old side stays writable."""
+    with following() as shared:
+        yield shared
 
 
 def at_the_last_moment(patch, server, *statements):
@@ -50,8 +58,8 @@ def test_a_table_without_a_key_is_compared_again_if_the_wrong_row_can_have_chang
 def test_a_table_that_takes_too_long_for_that_ends_the_pause(pair, monkeypatch):
     again = contents.differences_at_rest
     monkeypatch.setattr(contents, "differences_at_rest", lambda *given: again(*given[:-1], 0))
-    at_the_last_moment(monkeypatch, pair.old, "UPDATE exact SET n = 2", "UPDATE of_numeric SET value = 2")
-    assert "old takes the writes. The table public.of_numeric in shop has no key" in refusal(pair.promote)
+    at_the_last_moment(monkeypatch, pair.old, "UPDATE exact SET n = 2", "UPDATE inexact SET value = 2")
+    assert "old takes the writes. The table public.inexact in shop has no key" in refusal(pair.promote)
 
 
 def test_a_rewrite_past_the_freeze_voids_the_comparison(pair, monkeypatch):
@@ -92,13 +100,11 @@ def test_a_view_that_takes_too_long_in_the_pause_is_given_up_by_name(pair):
     assert "public.days in shop cannot be refreshed in the pause" in said
 
 
-def test_a_materialized_view_has_its_owners_settings(pair):
-    pair.promote()
-    assert pair.new.sql("TABLE days", database="shop") == "01.01.2020|01.01.2020|30|EUR"
-
-
-def test_one_that_is_refreshed_after_the_comparison_is_refreshed_again(pair, monkeypatch):
+def test_a_materialized_view_has_its_owners_settings_and_a_refresh_after_the_comparison_is_repeated(monkeypatch):
     late = "UPDATE sales SET price = price + 1", "UPDATE of_citext SET value = 'x'", "REFRESH MATERIALIZED VIEW days"
-    at_the_last_moment(monkeypatch, pair.new, *late)
-    pair.promote(back=True)
-    assert pair.old.sql("TABLE days", database="shop") == "01.01.2020|01.01.2020|32|EUR"
+    with following() as pair:
+        pair.promote()
+        assert pair.new.sql("TABLE days", database="shop") == "01.01.2020|01.01.2020|30|EUR"
+        at_the_last_moment(monkeypatch, pair.new, *late)
+        pair.promote(back=True)
+        assert pair.old.sql("TABLE days", database="shop") == "01.01.2020|01.01.2020|32|EUR"
