@@ -110,11 +110,17 @@ test-plan: venv ## List the jobs of test-all and how long they take
 
 .PHONY: check
 check: venv programs ## The checks that need no server, each with its time
-	+@$(call timed,check) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,local lint docs types sanity galaxy unit)
+	+@$(call timed,check) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,local lint docs types sanity unit)
+
+.PHONY: check-slow
+check-slow: venv programs ## What `make check` leaves out: the tests marked slow, all of ansible-test sanity, and the Galaxy import
+	+@$(call timed,check-slow) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,slow sanity-all galaxy)
 
 timed = TIMEFORMAT='make $(1): %0R s, CPU %0U s user and %0S s system'; time
 timed-%:
-	+@$(call timed,$*) $(MAKE) --old-file=venv --old-file=programs $*
+	+@$(call timed,$*) $(MAKE) --old-file=venv --old-file=programs $* $(TIMED_$*)
+# The other targets keep the cores busy, and each worker would collect all tests again.
+TIMED_unit = WORKERS=0
 
 .PHONY: quick
 quick: venv programs ## Lint, types and unit tests for what changed (BASE=commit; default: uncommitted changes, or else the last commit)
@@ -135,7 +141,7 @@ lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the un
 	cd plugins && lint-imports --no-cache --no-logo ../pyproject.toml
 	yamllint --strict .
 	$(SHELLCHECK) $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
-	ansible-lint --offline --profile production --strict
+	python tools/ansible_lint.py --offline --profile production --strict
 
 .PHONY: types
 types: venv ## mypy, strict, on the source
@@ -148,23 +154,30 @@ PYTEST = mkdir -p build/results; pytest -q --dist=loadfile --junitxml=build/resu
 
 .PHONY: unit
 unit: venv ## The tests that start no program (WORKERS=number)
-	$(PYTEST) --numprocesses=$(WORKERS) tests/unit
+	$(PYTEST) --numprocesses=$(WORKERS) -m 'not slow' tests/unit
 
 .PHONY: local
 local: venv programs ## The tests that start real programs or Ansible on this machine, and those of the repository (WORKERS=number)
-	$(PYTEST) --numprocesses=$(WORKERS) tests/local tests/meta
+	$(PYTEST) --numprocesses=$(WORKERS) -m 'not slow' tests/local tests/meta
+
+.PHONY: slow
+slow: venv programs ## The tests marked slow, which `make unit` and `make local` leave out (WORKERS=number)
+	$(PYTEST) --numprocesses=$(WORKERS) -m slow tests/unit tests/local
 
 .PHONY: explore
 explore: venv ## Search the protocols of pgha-agent and the resource agent within larger bounds than the unit tests (MATCH=expression)
 	PGHA_EXPLORE=large pytest -q -rP --durations=10 $(if $(MATCH),-k '$(MATCH)') tests/unit/explorer
 
 .PHONY: sanity
-sanity: venv ## ansible-test sanity, all of its tests
+sanity: venv ## ansible-test sanity: each plugin can be imported, and each module matches its documentation
+	tools/sanity --test import --test validate-modules
+
+.PHONY: sanity-all
+sanity-all: venv ## ansible-test sanity, all of its tests
 	tools/sanity
 
 .PHONY: docs
-docs: venv ## Lint the plugin documentation and the changelog, and build the manual into build/docs/html
-	antsibull-docs lint-collection-docs --plugin-docs --validate-collection-refs=self .
+docs: venv ## Lint the changelog, and build the manual into build/docs/html
 	antsibull-changelog lint
 	python tools/manual.py
 
@@ -214,7 +227,8 @@ build: venv ## Build the collection's archive into build/
 	ansible-galaxy collection build --force --output-path build .
 
 .PHONY: galaxy
-galaxy: venv ## Check the archive as Galaxy does on import
+galaxy: venv ## Lint the plugin documentation, and check the archive as Galaxy does on import
+	antsibull-docs lint-collection-docs --plugin-docs --validate-collection-refs=self .
 	tools/galaxy-import
 
 .PHONY: clean

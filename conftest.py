@@ -6,7 +6,20 @@
 from __future__ import annotations
 
 import hypothesis
+import pytest
 
 # The time an example takes depends on the machine's load, not on the code.
 hypothesis.settings.register_profile("untimed", deadline=None)
 hypothesis.settings.load_profile("untimed")
+
+
+# Before -m selects by marker.
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """Mark as slow all but the first case of each test with ``slow_variants``."""
+    seen = set()
+    for item in items:
+        if item.get_closest_marker("slow_variants"):
+            if item.function in seen:
+                item.add_marker("slow")
+            seen.add(item.function)

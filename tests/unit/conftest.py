@@ -5,6 +5,8 @@
 
 import subprocess
 
+# Its import runs ldconfig, and Ansible's first error would import it in the middle of a test.
+import ansible.utils.display  # noqa: F401
 import pytest
 
 

@@ -22,6 +22,7 @@ def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path
     cluster.playbooks.must("validate")
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("name", [name for name in EXAMPLES if name != "patroni"])
 def test_a_password_that_was_not_filled_in_is_named(name):
     refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("validate")

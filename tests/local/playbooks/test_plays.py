@@ -101,6 +101,7 @@ def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()
     return done.stdout
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("verb", ["failover", "status"])
 def test_a_limit_is_refused(verb: str, tmp_path: Path) -> None:
     """--limit excludes the controller, so a node would be promoted without the check for data loss."""

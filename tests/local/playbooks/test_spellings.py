@@ -52,6 +52,7 @@ def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
     assert sorted(ordinary.splitlines()) == sorted(clean.splitlines())
 
 
+@pytest.mark.slow
 def test_status_expects_the_same_cluster(tmp_path: Path) -> None:
     played(tmp_path, "status", pgha_status_file="clean.json")
     played(tmp_path, "status", "-e", EXTRA, inventory=ORDINARY, pgha_status_file=" ordinary.json ")
@@ -78,6 +79,7 @@ def test_values_for_configuration_files_are_refused_on_the_controller(tmp_path: 
     assert "(2/5)" not in said
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("variables", "problem"),
     [

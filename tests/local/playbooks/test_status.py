@@ -39,6 +39,7 @@ def test_the_status_file_is_relative_to_the_working_directory_and_the_table_has_
     assert "\\n" not in table
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(("query", "printed"), [("state", "unknown\n"), ("servers[].name", '["n1", "n2"]\n')])
 def test_a_query_prints_only_its_result(tmp_path, query, printed):
     done = status(tmp_path, "-e", f"pgha_status_query={query}", callback="pgha.cluster.summary")

@@ -14,6 +14,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 CONFIGURES = "pgha.cluster.crm_config"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
 @pytest.mark.parametrize("missing", [True, False])
 def test_check_mode_skips_the_simulation_without_the_fence_agent(tmp_path: Path, stack: str, missing: bool) -> None:

@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The untidy database notices a careless copy."""
 
+import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.local.legacy import SETTINGS, legacy_on, sql_of
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
+@pytest.mark.slow
 def test_a_plain_dump_and_restore_changes_its_answers():
     with local_postgres(*SETTINGS) as server, legacy_on(server):
         before = legacy.answers(sql_of(server))

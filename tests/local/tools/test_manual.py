@@ -29,11 +29,13 @@ def build(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pages: dict[str, str]
     return manual.render_site(tmp_path / "source", tmp_path / "html")
 
 
+@pytest.mark.slow
 def test_correct_pages_build(tmp_path, monkeypatch):
     assert build(tmp_path, monkeypatch, {}) == 0
     assert 'href="docs/guides/one.html#pg-hba-conf-rules"' in (tmp_path / "html/index.html").read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_broken_links_and_unlisted_pages_fail_the_build(tmp_path, monkeypatch, capfd):
     pages = {
         "README.md": "# Title\n\n[a](docs/guides/one.md#no-such-anchor) [b](docs/no-such-page.md)\n",

@@ -28,6 +28,7 @@ def test_a_variable_may_refer_to_the_topology_and_a_wrong_one_fails_only_itself(
     assert found == [["10.78.0.11/32", "10.78.0.12/32"], False]
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("stack", "expected"),
     [

@@ -147,6 +147,7 @@ def test_the_untidy_database_answers_as_before_and_admits_only_superusers(site):
     assert as_shop(site.copy, "CREATE TABLE mine ()") == "CREATE TABLE\n"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("mistake", "tables"),
     [
@@ -176,6 +177,7 @@ def test_its_tables_are_put_back(site, mistake, tables):
     assert sql("""BEGIN; INSERT INTO "user" (name) VALUES ('new') RETURNING id > 40; ROLLBACK""") == "t"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("to_file", [False, True])
 def test_a_table_that_others_refer_to_comes_back_with_all_that_went_with_it(site, to_file):
     name = site.database(REFERRED_TO)
@@ -190,6 +192,7 @@ def test_a_table_that_others_refer_to_comes_back_with_all_that_went_with_it(site
     assert "already exists" in site.put_back(status=3)[1][0]
 
 
+@pytest.mark.slow
 def test_what_needs_a_table_that_was_not_chosen_is_named(site):
     name = site.database(REFERRED_TO, "DROP POLICY known ON lines")
     said = site.recover(name, 'DROP TABLE lines, "Old Stuff"."it\'s 100%" CASCADE', "lines")
@@ -199,6 +202,7 @@ def test_what_needs_a_table_that_was_not_chosen_is_named(site):
     assert site.server.sql("TABLE lines", database=name) == "1|1"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("mistake", "tables"),
     [
@@ -215,6 +219,7 @@ def test_partitions_and_heirs(site, mistake, tables):
     assert site.server.sql("TABLE heir", database=name) == site.in_copy("TABLE heir") == "1||2|3"
 
 
+@pytest.mark.slow
 def test_a_table_that_still_exists_keeps_what_was_written_since(site):
     name = site.database(CIRCLE)
     since = (
@@ -257,6 +262,7 @@ def test_rows_are_delivered_whatever_cannot_be_rebuilt(site):
     assert site.server.sql("SELECT n, twice FROM keyed NATURAL JOIN a_uses, due", plain, database=name) == "1|2\n0"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_bytes_that_are_no_utf8(site, encoding):
     create = r"""CREATE TABLE "t\344" ("c\344" text DEFAULT ''\344''); INSERT INTO "t\344" DEFAULT VALUES;

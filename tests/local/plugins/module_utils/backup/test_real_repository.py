@@ -144,6 +144,7 @@ def recover(config, name):
     return [text for text in said if "%" not in text and ("restoring" in text or "did not reach" in text)]
 
 
+@pytest.mark.slow
 def test_a_restore_point_is_searched_for_and_not_tried_on_every_backup(monkeypatch):
     with archiving(monkeypatch) as (primary, config):
         path = primary.directory / "pgbackrest.conf"

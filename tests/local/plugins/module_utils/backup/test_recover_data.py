@@ -80,17 +80,20 @@ def refusal(config, request, into="back", *more):
 
 
 @pytest.fixture
-def shop(monkeypatch):
+def shop(monkeypatch, request):
+    """The parameter is the number of rows in the other database."""
+    rows = getattr(request, "param", 1)
     with archiving(monkeypatch) as (primary, config):
         primary.must("/bin/mkdir", "far")
         primary.sql(f"CREATE TABLESPACE far LOCATION '{primary.directory}/far'", "CREATE DATABASE shop")
         primary.sql("CREATE DATABASE other", "ALTER DATABASE shop SET work_mem = '7MB'")
-        primary.sql("CREATE TABLE big AS SELECT repeat('x', 900) FROM generate_series(1, 30000)", database="other")
+        primary.sql(f"CREATE TABLE big AS SELECT repeat('x', 900) FROM generate_series(1, {rows})", database="other")
         primary.sql(SHOP, database="shop")
         after_the_backup(config)
         yield primary, config
 
 
+@pytest.mark.parametrize("shop", [30000], indirect=True)
 def test_a_dropped_partitioned_table_is_found_across_a_failover_and_comes_back(shop):
     primary, config = shop
     since, rows = time.time(), primary.sql(ROWS, database="shop")
@@ -120,6 +123,7 @@ def test_a_dropped_partitioned_table_is_found_across_a_failover_and_comes_back(s
     assert primary.sql(TABLES, database='it\'s 100% "new"') == "A.b address cache orders orders_0"
 
 
+@pytest.mark.slow
 def test_a_dropped_database_comes_back_from_a_time_before_which_nothing_else_was_committed(shop):
     primary, config = shop
     rows, moment = primary.sql(ROWS, database="shop"), now()
@@ -136,6 +140,7 @@ def test_a_dropped_database_comes_back_from_a_time_before_which_nothing_else_was
         assert primary.sql(ROWS, "SELECT evtenabled FROM pg_event_trigger", database=database) == f"{rows}\nA"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("story", ["new", "copied from a template", "renamed", "new and dropped"])
 def test_a_database_that_the_backup_does_not_have_under_its_name(shop, story):
     primary, config = shop
@@ -178,6 +183,7 @@ def test_a_view_brings_its_tables_and_an_heir_its_parent():
         assert server.sql(TABLES) == "base heir part whole"
 
 
+@pytest.mark.slow
 def test_a_transaction_is_counted_whole_without_what_it_rolled_back(monkeypatch):
     with archiving(monkeypatch, "max_prepared_transactions = 1") as (primary, config):
         primary.sql(*(f"CREATE TABLE {name} AS SELECT generate_series(1, 5000) AS n" for name in "abc"))

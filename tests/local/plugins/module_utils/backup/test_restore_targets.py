@@ -93,6 +93,7 @@ def test_a_time_before_drop_database_keeps_the_database_as_it_was(story):
         assert copy.sql(LIMIT.format("abandoned")) == "-2" and "abandoned is INVALID" in said
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("target", ["name", "listed"])
 def test_a_target_within_drop_database_keeps_the_database_and_the_commits_meanwhile(story, target):
     with restored(story, target) as (copy, said):
@@ -100,16 +101,19 @@ def test_a_target_within_drop_database_keeps_the_database_and_the_commits_meanwh
         assert "busy was being dropped" in said
 
 
+@pytest.mark.slow
 def test_a_time_before_setval_keeps_the_sequence(story):
     with restored(story, "SELECT setval('s', 1)") as (copy, _said):
         assert copy.sql("SELECT nextval('s')") == "100"
 
 
+@pytest.mark.slow
 def test_a_time_before_drop_tablespace_keeps_the_tablespace(story):
     with restored(story, "DROP TABLESPACE far") as (copy, _said):
         assert copy.sql("CREATE TABLE t TABLESPACE far AS SELECT 42", "TABLE t") == "42"
 
 
+@pytest.mark.slow
 def test_a_new_cluster_from_before_drop_database_has_it(story):
     config, primary, targets = story
     primary.must("/bin/mkdir", "--mode=700", "copy")

@@ -54,6 +54,7 @@ def problems(config, other=None):
     return [finding.code for finding in health.read(config).problems()]
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(("lost", "how"), [("main", "hangs"), ("main_second", "fails")])
 def test_one_repository_is_lost_and_returns(monkeypatch, lost, how):
     with archiving(monkeypatch) as (primary, first):

@@ -175,6 +175,7 @@ def test_only_lasting_ddl_fails(pair):
     assert pair.compare()
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("change", "named"),
     [

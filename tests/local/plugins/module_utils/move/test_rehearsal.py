@@ -126,6 +126,7 @@ def test_a_way_back_that_cannot_connect_is_named():
         assert "old cannot subscribe to new" in refusal(move.follow)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("lost", [False, True], ids=["a row is rejected", "the copy is lost"])
 def test_a_first_copy_that_fails_leaves_the_source_as_it_was(monkeypatch, lost):
     monkeypatch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])

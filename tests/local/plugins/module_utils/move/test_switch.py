@@ -64,6 +64,7 @@ def test_there_and_back_under_load(pair):
     writers.must_be_kept(pair.old)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("error", [Killed(), PghaError("The connection is lost.")], ids=["killed", "failed"])
 def test_a_promotion_that_is_interrupted_after_any_change_is_settled(pair, monkeypatch, error):
     with Writers(pair).running() as writers:
@@ -88,6 +89,7 @@ def test_a_promotion_that_is_interrupted_after_any_change_is_settled(pair, monke
     writers.must_be_kept(pair.old if back else pair.new)
 
 
+@pytest.mark.slow
 def test_a_copy_that_is_interrupted_after_any_change_is_completed(pair, monkeypatch):
     with Writers(pair).running() as writers:
         for number in itertools.count(1):
@@ -152,6 +154,7 @@ def test_a_restart_of_either_side_leaves_no_gap_and_the_old_side_closed(pair):
     writers.must_be_kept(pair.new)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("back", [False, True])
 def test_a_lost_slot_needs_a_new_copy_and_one_of_the_same_name_hides_nothing(pair, back):
     pair.follow()

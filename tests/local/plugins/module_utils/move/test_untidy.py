@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.local.legacy import SETTINGS, legacy_on, sql_of
 from ansible_collections.pgha.cluster.tests.support.local.moves import pair_with, refusal
@@ -13,6 +14,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import moves
 ACCEPT = ("replica_identity_full", "left_behind")
 
 
+@pytest.mark.slow
 def test_there_and_back():
     with pair_with(settings=SETTINGS) as pair, legacy_on(pair.old) as office:
         old, new = sql_of(pair.old), sql_of(pair.new)

@@ -134,6 +134,7 @@ def restore_slowly(given, config):
     return standby.work(given, check_mode=False, log=print, restorer=restorer, archive=ARCHIVE)
 
 
+@pytest.mark.slow
 def test_a_delta_restore_that_outlasts_its_slot_is_completed_from_the_archive(primary):
     node, place = primary.standby(), primary.directory
     node.stop()
@@ -172,6 +173,7 @@ def test_a_promotion_does_not_wait_for_the_repository_and_ends_the_run(primary):
     assert as_owner(service(node, primary, archive=Promoting(ARCHIVE.tool, node.login)).run) == 0
 
 
+@pytest.mark.slow
 def test_no_more_is_fetched_than_the_replay_and_the_disk_allow(primary, monkeypatch):
     node = absent_standby(primary)
     busy.follow(node, primary)
@@ -212,6 +214,7 @@ def test_a_damaged_segment_is_not_installed(tmp_path):
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.slow
 def test_with_patroni_the_primary_is_reached_at_its_own_address():
     given = {"data_directory": "/data", "bin_directory": "/bin", "host": None, "user": "u", "slot": "pgha_n1"}
     config = NodeConfig("main", "n1", "patroni", patroni=True, standby=given, peers={"n1": "a", "n2": "b"})

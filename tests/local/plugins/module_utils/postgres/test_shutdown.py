@@ -106,6 +106,7 @@ def must_be_complete(primary: LocalPostgres, standby: LocalPostgres) -> None:
     assert Lsn.parse(standby.sql("SELECT pg_last_wal_receive_lsn()")) > control.checkpoint_lsn, logs(primary)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     "client",
     [

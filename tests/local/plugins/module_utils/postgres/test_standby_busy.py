@@ -44,6 +44,7 @@ def spread_checkpoint(server):
     assert server.sql("SELECT checkpoint_lsn FROM pg_control_checkpoint()") != before
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("slot", ["pgha_primary", ""], ids=["from the primary", "gone"])
 def test_an_old_primary_that_has_removed_the_last_common_checkpoint_fetches_it(slot):
     with busy.small_segments() as old:

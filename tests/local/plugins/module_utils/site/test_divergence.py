@@ -73,6 +73,7 @@ def test_both_sites_show_what_each_has_and_the_old_ones_data_is_moved_aside():
         assert rows_moved_aside(a) == 30
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("commits", [3, 0], ids=["other switch point", "same history file"])
 def test_the_old_site_can_be_kept(commits):
     with diverged(commits) as (a, b):

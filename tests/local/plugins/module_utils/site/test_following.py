@@ -32,6 +32,7 @@ def must_receive(a, b):
     return end
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("planned", [False, True])
 def test_wal_keeps_arriving_behind_an_apply_delay(planned):
     with local_sites() as (a, b):
@@ -57,6 +58,7 @@ def test_wal_keeps_arriving_behind_an_apply_delay(planned):
             assert not receiver.Receiver(b.config).runs()
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("delay", [0, 3600])
 def test_it_follows_and_is_promoted_after_the_source_has_raised_a_limit(delay):
     with local_sites(**FOREIGN) as (a, b):
@@ -109,6 +111,7 @@ def test_the_service_survives_damage_to_the_state_file_whenever_it_releases_the_
         assert (a.view["phase"], a.view["problem"]) == ("managed", "")
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("text", [None, "", "[]", '{"at": 1e18, "phase": "following", "streaming": true}', '{"at": 0}'])
 def test_a_stored_phase_outlasts_a_view_that_is_absent_damaged_or_stale(tmp_path, text):
     if text is not None:

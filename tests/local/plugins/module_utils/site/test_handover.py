@@ -159,6 +159,7 @@ def test_a_promotion_that_no_playbook_waits_for_is_abandoned(ours):
         assert (a.phase, b.phase) == (Phase.MANAGED, Phase.FOLLOWING)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("statement", "why"),
     [

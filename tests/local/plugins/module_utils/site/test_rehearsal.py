@@ -50,6 +50,7 @@ def must_be_undone(a, b, rows):
     assert not list(b.server.data.glob("pg_wal/0000006*"))
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("meanwhile", ["writes", "failover", "power cut"])
 def test_a_test_copy_leaves_no_trace(meanwhile):
     with local_sites() as (a, b), a.service(), b.service():
@@ -96,6 +97,7 @@ def test_a_foreign_source_must_permit_the_rewind_and_is_out_of_the_copys_reach()
         must_be_undone(a, b, 10)
 
 
+@pytest.mark.slow
 def test_a_copy_that_has_outlasted_the_sources_wal_is_cloned():
     with local_sites() as (a, b), a.service(), b.service():
         b.must_follow(a)
@@ -122,6 +124,7 @@ def test_a_drill_that_was_interrupted_or_cannot_commit_has_failed_and_is_undone(
         must_be_undone(a, b, 20)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("wal_disk", [False, True])
 def test_a_repository_is_only_read(wal_disk):
     with with_repository() as (a, b, pgbackrest):

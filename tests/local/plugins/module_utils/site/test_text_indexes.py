@@ -96,6 +96,7 @@ def test_entries_that_were_misplaced_after_the_scan_are_found_after_the_promotio
     assert "In the database postgres, the indexes that use en_US.utf8 are rebuilt." in lines
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("running", [True, False])
 def test_keeping_this_site_does_not_skip_the_check(running):
     with local_sites(kind=POSTGRESQL, catalog_user="") as (a, b):
@@ -176,6 +177,7 @@ def test_databases_that_the_role_cannot_read_and_icu(sites):
         b.copy()
 
 
+@pytest.mark.slow
 def test_a_copy_from_a_repository():
     with local_sites(kind=REPOSITORY, name="main", hosts=[], catalog_user="") as (a, b):
         a.server.sql(WORDS, INDEX, RELABEL)
@@ -240,6 +242,7 @@ def test_a_collation_inside_a_range_or_a_row_is_in_use():
         assert sorted(own) == ["public.by_gist", *(f"public.t{n}_pkey" for n in range(len(columns)))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("full", [False, True])
 def test_a_scan_that_replay_cancels_is_repeated_with_replay_paused(monkeypatch, tmp_path, full):
     monkeypatch.setattr(index_order, "STEP_ENTRIES", 900)

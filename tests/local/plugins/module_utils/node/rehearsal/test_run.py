@@ -163,6 +163,7 @@ def test_hardening_takes_nothing_away_that_the_roles_need(pair):
     replayed(pair)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("name", [name for name, change in NAMED.items() if not change.needs])
 def test_a_change_is_named_and_the_advice_ends_it(pair, name):
     change = NAMED[name]

@@ -89,6 +89,7 @@ def put_in_place_with_cuts(data: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     raise AssertionError("it makes no progress")
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("interrupted", [False, True])
 @pytest.mark.parametrize("layout", ["link", "mount point", "variable"])
 def test_the_wal_stays_on_its_disk(
