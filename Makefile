@@ -170,7 +170,7 @@ explore: venv ## Search the protocols of pgha-agent and the resource agent withi
 
 .PHONY: sanity
 sanity: venv ## ansible-test sanity: each plugin can be imported, and each module matches its documentation
-	tools/sanity --test import --test validate-modules
+	tools/sanity --test import --test validate-modules $(filter-out plugins/module_utils/,$(wildcard plugins/*/))
 
 .PHONY: sanity-all
 sanity-all: venv ## ansible-test sanity, all of its tests
