@@ -73,40 +73,25 @@ demo-down: venv ## Remove the demo's lab and its data
 	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
-test: venv programs ## The checks, the journeys minimal and vote, and one more in rotation (JOURNEY=name); without root, only the checks
-	@python -m tests.runner default $(if $(SLICE),--slice $(SLICE)) $(if $(JOURNEY),--journey $(JOURNEY))
+test: venv programs ## The checks, five set-ups on lab servers, and one in rotation (ROTATION=set-up); without root, only the checks
+	@python -m tests.runner $(if $(ROTATION),--rotation $(ROTATION))
 
-.PHONY: test-core
-test-core: venv programs ## Only the journeys minimal and vote
-	@python -m tests.runner default --only core
-
-.PHONY: test-slice
-test-slice: venv programs ## Only the journey in rotation (SLICE=number; default: the number of commits)
-	@python -m tests.runner default --only slice $(if $(SLICE),--slice $(SLICE))
-
-journey-%: venv programs ## One journey, such as journey-minimal
-	@python -m tests.runner default --only slice --journey $*
-
-.PHONY: test-changed
-test-changed: venv $(if $(LIST),,programs) ## The journeys and server tests that the changes since a commit affect (BASE=commit; LIST=1 only lists them)
-	@python -m tests.runner changed $(if $(BASE),--base '$(BASE)') $(if $(LIST),--list) $(if $(LABS),--labs $(LABS))
+.PHONY: test-setups
+test-setups: venv programs ## All server tests of some set-ups (SETUPS="vote move")
+	$(if $(SETUPS),,$(error Name them, as in SETUPS="vote move"))
+	@python -m tests.runner $(SETUPS)
 
 .PHONY: test-all
-test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd journey-vote" KEEP=1 REMAINING=1 AGAIN=1 MATCH=regex LABS=2)
-	@python -m tests.runner all $(PARTS) $(if $(KEEP),--keep) $(if $(REMAINING),--remaining) $(if $(AGAIN),--again) \
-		$(if $(value MATCH),--match '$(value MATCH)') $(if $(LABS),--labs $(LABS))
+test-all: venv programs ## The checks, every set-up and Molecule, for hours; resumes on the same commit (LABS=2)
+	@python -m tests.runner --all $(if $(LABS),--labs $(LABS))
 
 .PHONY: test-debian-testing
-test-debian-testing: ## The short fault list on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
-	+PGHA_FAULTS=short $(MAKE) molecule-$(STACK) RELEASE=forky
+test-debian-testing: ## A stack's journey on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
+	+PGHA_RELEASE=forky $(MAKE) test-setups SETUPS=$(STACK)
 
 .PHONY: test-newest-ansible
-test-newest-ansible: venv programs ## The journey minimal with the newest Ansible that a Python can run (NEWEST_PYTHON=python3.13)
-	PGHA_CONTROLLER_PYTHON=$(or $(NEWEST_PYTHON),python3.13) $(MAKE) journey-minimal
-
-.PHONY: test-plan
-test-plan: venv ## List the jobs of test-all and how long they take
-	@python -m tests.runner plan
+test-newest-ansible: ## The tutorial with the newest Ansible that a Python can run (NEWEST_PYTHON=python3.13)
+	+PGHA_CONTROLLER_PYTHON=$(or $(NEWEST_PYTHON),python3.13) $(MAKE) test-setups SETUPS=pacemaker
 
 .PHONY: check
 check: venv programs ## The checks that need no server, each with its time
@@ -185,22 +170,8 @@ docs: venv ## Lint the changelog, and build the manual into build/docs/html
 reference: venv ## Regenerate docs/reference from the code
 	PYTHONPATH=$(COLLECTIONS) python tools/reference.py
 
-# The inventory of each scenario whose name differs from it.
-STACK_OF_default = pacemaker
-STACK_OF_drbd_operations = drbd
-STACK_OF_web = drbd
-STACK_OF_shared_disk = shared
-STACK_OF_upgrade = $(STACK)
-STACK_OF_unattended = $(STACK)
-STACK_OF_watchdog = $(if $(filter drbd,$(STACK)),drbd,watchdog)
-STACK_OF_take_over = $(STACK)
-STACK_OF_backup = $(STACK)
-STACK_OF_major_upgrade = $(STACK)
-molecule-major_upgrade: RELEASE = trixie
-
-molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
-	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \
-	molecule destroy -s $* && molecule test -s $*
+molecule-%: venv programs ## One Molecule scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie)
+	PGHA_RELEASE=$(RELEASE) molecule test -s $*
 
 .PHONY: soak
 soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|cloud|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)

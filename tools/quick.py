@@ -31,7 +31,7 @@ MIRRORS = ("tests/unit/", "tests/local/")
 UNIT = (*MIRRORS, META)
 SETTINGS = ("conftest.py", "pyproject.toml", "requirements.txt", "ansible.cfg", ".ansible-lint", ".yamllint")
 """Files that can affect any check."""
-TYPED = ("plugins/", "roles/", "tests/runner/", "tools/")
+TYPED = ("plugins/", "roles/", "tests/runner.py", "tools/")
 SHELL = re.compile(r"^#!.*\b(ba)?sh$|^# shellcheck shell=", re.MULTILINE)
 
 

@@ -25,4 +25,7 @@ removed_features:
     The module ``crm_attribute_workaround`` is gone, and the role pacemaker no longer wraps that tool. Only ``ocf:heartbeat:pgsql`` with
     replication needs the wrapper, and no stack runs that. An installed wrapper is harmless and stays. To remove it after the deploy, run
     ``mv /usr/sbin/crm_attribute.pgha-real /usr/sbin/crm_attribute`` and ``dpkg-divert --local --no-rename --remove /usr/sbin/crm_attribute``.
-  - The target ``make molecule`` is gone. Use ``make test``.
+  - >-
+    The targets ``make molecule``, ``make test-core``, ``make test-slice``, ``make test-changed``, ``make test-plan`` and ``make journey-<name>`` are gone.
+    Use ``make test``, or ``make test-setups SETUPS=<name>``. Molecule has one short scenario per stack.
+  - The inventories ``lab_nfs``, ``lab_proxy`` and ``lab_routed`` are gone. For a demo with proxies, run ``make demo PROXY=haproxy``.

@@ -1,29 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The keepalived stack: the tests for all stacks, those for pgha-agent, and VRRP faults. Needs PGHA_STACK=keepalived, which
-# `make molecule-keepalived` sets, because the default scenario takes the lab's inventory from it.
-ansible:
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab_keepalived
-        - --extra-vars=lab_name=${PGHA_LAB:-molecule}
-        - --extra-vars=lab_prefix=${PGHA_PREFIX:-10.86}
-        - --extra-vars=lab_release=${PGHA_RELEASE:-bookworm}
+# The stack keepalived on inventories/lab_keepalived. All other settings are in .config/molecule/config.yml.
 scenario:
-  test_sequence:
-    - create
-    - verify ../tests
-    - converge
-    - idempotence
-    - verify ../tests
-    - destroy
-verifier:
-  name: testinfra
-  env:
-    PGHA_STACK: keepalived
-    PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
-    PYTEST_ADDOPTS: --maxfail=6 --durations=15
-  options:
-    v: true
+  name: keepalived

@@ -1,31 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The vote stack: the tests for all stacks, those for pgha-agent, and witness faults. The deploy logs in as a user with
-# sudo, the tests as root. Needs PGHA_STACK=vote, which `make molecule-vote` sets, because the default scenario takes the
-# lab's inventory from it.
-ansible:
-  executor:
-    args:
-      ansible_playbook:
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab_vote
-        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/molecule/vote/inventory/login.yml
-        - --extra-vars=lab_name=${PGHA_LAB:-molecule}
-        - --extra-vars=lab_prefix=${PGHA_PREFIX:-10.86}
-        - --extra-vars=lab_release=${PGHA_RELEASE:-bookworm}
+# The stack vote on inventories/lab_vote. All other settings are in .config/molecule/config.yml.
 scenario:
-  test_sequence:
-    - create
-    - verify ../tests
-    - converge
-    - idempotence
-    - verify ../tests
-    - destroy
-verifier:
-  name: testinfra
-  env:
-    PGHA_STACK: vote
-    PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
-    PYTEST_ADDOPTS: --maxfail=6 --durations=15
-  options:
-    v: true
+  name: vote

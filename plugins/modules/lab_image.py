@@ -22,6 +22,11 @@ options:
     description: A directory that is copied over the image's root file system.
     type: path
     required: true
+  preinstalled:
+    description: Further packages, whose services stay disabled.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -54,7 +59,7 @@ def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
     """Build the image unless it exists."""
     options = module.params
     files = Path(options["files"])
-    name = reference(options["release"], options["packages"], contents(files))
+    name = reference(options["release"], options["packages"], contents(files), options["preinstalled"])
     images = Images(runner)
     result = {"changed": False, "image": name, "diff": {"before": "", "after": ""}}
     if images.exists(name):
@@ -63,7 +68,7 @@ def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
         with build_lock():
             if images.exists(name):
                 return result
-            images.build(name, options["release"], options["packages"], files)
+            images.build(name, options["release"], options["packages"], files, options["preinstalled"])
     return result | {"changed": True, "diff": {"before": "", "after": f"{name}\n"}}
 
 
@@ -73,6 +78,7 @@ def main() -> None:
         "release": {"type": "str", "required": True},
         "packages": {"type": "list", "elements": "str", "required": True},
         "files": {"type": "path", "required": True},
+        "preinstalled": {"type": "list", "elements": "str", "default": []},
     }
     run_module(arguments, lambda module: ensure(module, run))
 

@@ -23,7 +23,8 @@ from ansible_collections.pgha.cluster.tests.support.clients.application import a
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 PARTIAL = PROJECT / "build" / "bench" / "busy.jsonl"
 FASTEST = {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "primary_start_timeout": 0}}

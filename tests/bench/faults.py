@@ -37,8 +37,9 @@ from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
 )
 from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 RESULTS, PAGE = PROJECT / "tests" / "bench" / "results" / "faults.jsonl", PROJECT / "docs" / "fault-matrix.md"
 GENERATED = "<!-- make bench-faults writes the rest of this page. -->"

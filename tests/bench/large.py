@@ -26,7 +26,8 @@ from ansible_collections.pgha.cluster.tests.support.clients.application import (
     must_deploy_and_start,
 )
 from ansible_collections.pgha.cluster.tests.support.failures import faults
-from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 SAMPLE_SECONDS = 0.5
 KEPT = "find /var/lib/postgresql -maxdepth 4 -name '*pgha-old-*' -prune"

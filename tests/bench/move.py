@@ -15,7 +15,8 @@ from ansible_collections.pgha.cluster.tests.bench.results import Figure
 from ansible_collections.pgha.cluster.tests.support.clients.application import application_on
 from ansible_collections.pgha.cluster.tests.support.operations import moves, steps
 from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, second_site
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 
 def measure(sites: Sites, runs: int) -> list[Figure]:

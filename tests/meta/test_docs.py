@@ -57,9 +57,7 @@ def test_links_playbooks_and_make_targets_exist() -> None:
             if not (house.ROOT / playbook).exists():
                 missing.append(f"{house.name_of(page)}: {playbook}")
         for target in re.findall(r"(?:`|^ *)make ([a-z-]+)", text, re.MULTILINE):
-            if not re.search(rf"^{target}:", makefile, re.MULTILINE) and not target.startswith(
-                ("molecule-", "journey-")
-            ):
+            if not re.search(rf"^{target}:", makefile, re.MULTILINE) and not target.startswith("molecule-"):
                 missing.append(f"{house.name_of(page)}: make {target}")
     assert not missing
 

@@ -15,7 +15,8 @@ import time
 from dataclasses import replace
 
 from ..support.clients.application import application_on, must_deploy_and_start
-from ..support.servers.examples import THIRD_NODE, Example, on_a_lab
+from ..support.servers.examples import THIRD_NODE, Example
+from ..support.servers.provision import on_a_lab
 from .events import EVENTS, SICKNESSES, sequence
 
 STACKS = ("pacemaker", "keepalived", "vote", "patroni", "cloud")

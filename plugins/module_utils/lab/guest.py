@@ -19,7 +19,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from .gateway import QUERY_SECONDS
-from .image import BUILD_SECONDS, FRESH_HOOKS, QUIET_HOOK, build_step, contents, digest, podman_has
+from .image import BUILD_SECONDS, FRESH_HOOKS, NO_CLUSTER, QUIET_HOOK, build_step, contents, digest, podman_has
 
 # The volume's mount point in a machine's container.
 MOUNT_POINT = "/lab/base"
@@ -37,11 +37,6 @@ _LISTS_OF_ANY_AGE = 'Acquire::Check-Valid-Until "false"'
 # The package lists are kept, because fetching them takes a machine almost a minute.
 LISTS = "lists"
 
-# Must precede the PostgreSQL packages, which would otherwise create and start a default cluster.
-_NO_CLUSTER = (
-    'mkdir -p "$1"/etc/postgresql-common',
-    'echo "create_main_cluster = false" > "$1"/etc/postgresql-common/createcluster.conf',
-)
 # Debian enables what it installs. A Corosync that starts alone forms a one-node cluster, and a PostgreSQL that starts
 # at boot may be an old primary, so only the units needed to reach the server are enabled. machine-id is empty rather
 # than missing, because a first boot would enable all units again.
@@ -92,7 +87,7 @@ class Recipe:
             ROOT_SIZE,
             LISTS,
             *sorted(self.packages),
-            *_NO_CLUSTER,
+            *NO_CLUSTER,
             *_DISABLE_SERVICES,
         )
         return f"pgha-lab-machine-{self.release}-{digest([*words, *FRESH_HOOKS], files)}"
@@ -123,7 +118,7 @@ def root_argv(recipe: Recipe, directory: Path) -> list[str]:
     packages = ",".join(sorted(recipe.packages))
     return [
         *("mmdebstrap", "--quiet", "--variant=minbase", f"--skip=cleanup/apt/{LISTS}", f"--include={packages}"),
-        *(f"--essential-hook={hook}" for hook in _NO_CLUSTER),
+        *(f"--essential-hook={hook}" for hook in NO_CLUSTER),
         *(f"--customize-hook={hook}" for hook in hooks),
         *(recipe.release, f"{directory}/root"),
     ]

@@ -34,6 +34,25 @@ _HOOKS = (
     'systemctl --root="$1" --quiet enable hardware.service own-name.service firmware.service',
     QUIET_HOOK,
 )
+NO_CLUSTER = (
+    'mkdir -p "$1"/etc/postgresql-common',
+    'echo "create_main_cluster = false" > "$1"/etc/postgresql-common/createcluster.conf',
+)
+"""Must precede the PostgreSQL packages, which would otherwise create and start a default cluster."""
+
+
+def _preinstall(packages: Sequence[str]) -> list[str]:
+    """Return the hooks that install further packages, and enable none of their services."""
+    if not packages:
+        return []
+    return [
+        *NO_CLUSTER,
+        'cp -a "$1"/etc/systemd/system "$1"/tmp/units',
+        'chroot "$1" apt-get install -qq --no-install-recommends -oDPkg::Options::=--force-unsafe-io '
+        + " ".join(sorted(packages)),
+        'rm -r "$1"/etc/systemd/system && mv "$1"/tmp/units "$1"/etc/systemd/system',
+        'rm "$1"/etc/postgresql-common/createcluster.conf',
+    ]
 
 
 def contents(directory: Path) -> dict[str, bytes]:
@@ -53,16 +72,20 @@ def digest(words: Iterable[str], files: dict[str, bytes]) -> str:
     return total.hexdigest()[:12]
 
 
-def reference(release: str, packages: Sequence[str], files: dict[str, bytes]) -> str:
+def reference(release: str, packages: Sequence[str], files: dict[str, bytes], preinstalled: Sequence[str] = ()) -> str:
     """Return the image's name, which changes whenever an input changes."""
-    return f"{REPOSITORY}:{release}-{digest((release, *sorted(packages), *_HOOKS), files)}"
+    return f"{REPOSITORY}:{release}-{digest((release, *sorted(packages), *_HOOKS, *_preinstall(preinstalled)), files)}"
 
 
-def build_argv(release: str, packages: Sequence[str], files: Path, target: Path) -> list[str]:
+def build_argv(
+    release: str, packages: Sequence[str], files: Path, target: Path, preinstalled: Sequence[str] = ()
+) -> list[str]:
     """Return the command that builds the root file system, from the release's usual sources with security updates."""
-    hooks = [f"sync-in {files} /", *_HOOKS]
+    hooks = [f"sync-in {files} /", *_HOOKS, *_preinstall(preinstalled)]
+    # Without the package lists, a deploy would fetch them on each server.
+    skipped = ["--skip=cleanup/apt/lists"] if preinstalled else []
     return [
-        *("mmdebstrap", "--quiet", "--variant=minbase", f"--include={','.join(sorted(packages))}"),
+        *("mmdebstrap", "--quiet", "--variant=minbase", *skipped, f"--include={','.join(sorted(packages))}"),
         *(f"--customize-hook={hook}" for hook in hooks),
         *(release, str(target)),
     ]
@@ -110,11 +133,13 @@ class Images:
         done = self.runner(["apt-config", "shell", "CHECK", f"{VALID_UNTIL}/b"], timeout=QUERY_SECONDS)
         return [f'--aptopt={VALID_UNTIL} "false"'] if "false" in done.stdout else []
 
-    def build(self, name: str, release: str, packages: Sequence[str], files: Path) -> None:
+    def build(
+        self, name: str, release: str, packages: Sequence[str], files: Path, preinstalled: Sequence[str] = ()
+    ) -> None:
         """Build an image. It is tagged last, so that an interrupted build leaves none."""
         with tempfile.TemporaryDirectory(prefix="pgha-lab-", dir="/var/tmp") as directory:
             archive = Path(directory) / "root.tar"
-            program, *words = build_argv(release, packages, files, archive)
+            program, *words = build_argv(release, packages, files, archive, preinstalled)
             self._run([program, *self._apt_options(), *words])
             self._run(
                 [

@@ -28,6 +28,7 @@ lab_image_packages:
   - systemd
   - systemd-sysv
   - tzdata
+lab_preinstalled: []
 lab_machine_packages:
   - chrony
   - corosync

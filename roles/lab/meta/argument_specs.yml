@@ -123,6 +123,11 @@ argument_specs:
           - systemd-sysv
           - tzdata
         description: The base packages of every server, as after Debian's installer. Changing the list builds a new image.
+      lab_preinstalled:
+        type: list
+        elements: str
+        default: []
+        description: Further packages in the image of the containers, so that a deploy need not install them. Their services are disabled.
       lab_machine_packages:
         type: list
         elements: str

@@ -15,6 +15,7 @@
   pgha.cluster.lab_image:
     release: "{{ lab_release }}"
     packages: "{{ lab_image_packages }}"
+    preinstalled: "{{ lab_preinstalled }}"
     files: "{{ role_path }}/files/image"
   register: __lab_image
 

@@ -5,19 +5,17 @@
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.support.servers.examples import (
-    DOCUMENTATION_SUBNETS,
-    Example,
-    ExampleCluster,
-)
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.examples import DOCUMENTATION_SUBNETS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.provision import fill_in_secrets
 
 EXAMPLES = sorted(path.name.removeprefix("example_") for path in (PROJECT / "inventories").glob("example_*"))
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path):
-    cluster = ExampleCluster(Example(name, "unused", "10.199"), tmp_path)
-    cluster.fill_in_secrets("secret")
+    cluster = Cluster(Example(name, "unused", "10.199"), tmp_path)
+    fill_in_secrets(cluster, "secret")
     assert not [path for path in cluster.inventory.rglob("*.yml") if DOCUMENTATION_SUBNETS.search(path.read_text())]
     cluster.playbooks.must("validate")
 

@@ -41,7 +41,7 @@ class Host:
 def test_files_and_secrets_come_back_while_the_server_is_off(tmp_path) -> None:
     host = Host(tmp_path)
     (host.layer / "kept").write_text("saved")
-    snapshot = Snapshot(host.lab, host)
+    snapshot = Snapshot(host.lab, host.secrets.parent, host)
     snapshot.save()
     for path in (host.layer / "kept", host.layer / "added", host.secrets):
         path.write_text("changed")
@@ -53,7 +53,7 @@ def test_files_and_secrets_come_back_while_the_server_is_off(tmp_path) -> None:
 
 def test_a_snapshot_does_not_fit_a_replaced_container(tmp_path) -> None:
     host = Host(tmp_path)
-    snapshot = Snapshot(host.lab, host)
+    snapshot = Snapshot(host.lab, host.secrets.parent, host)
     snapshot.save()
     assert snapshot.fits(host.lab)
     host.layer = tmp_path / "new" / "diff"
@@ -63,7 +63,7 @@ def test_a_snapshot_does_not_fit_a_replaced_container(tmp_path) -> None:
 def test_nothing_is_copied_without_an_overlay_or_a_save(tmp_path) -> None:
     host = Host(tmp_path)
     host.layer = "<no value>"
-    snapshot = Snapshot(host.lab, host)
+    snapshot = Snapshot(host.lab, host.secrets.parent, host)
     with pytest.raises(LabError, match="storage driver overlay"):
         snapshot.save()
     with pytest.raises(LabError, match="has not been saved"):

@@ -10,10 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.stacks import (
     STACKS,
-    chosen_stack,
     pending_actions,
     unsettled,
 )
@@ -22,28 +20,6 @@ SETTLED: dict[str, dict[str, Any]] = {
     "n1": {"role": "primary", "reign": 4, "redundant": True, "paused": False},
     "n2": {"role": "standby", "reign": 4, "redundant": True, "paused": False},
 }
-
-
-def test_the_environment_chooses_the_stack_and_pacemaker_is_the_default() -> None:
-    assert chosen_stack({}).name == "pacemaker"
-    assert chosen_stack({"PGHA_STACK": ""}).name == "pacemaker"
-    assert chosen_stack({"PGHA_STACK": "keepalived"}).name == "keepalived"
-    with pytest.raises(KeyError):
-        chosen_stack({"PGHA_STACK": "keepalive"})
-
-
-def test_a_cluster_has_its_stacks_inventory_and_addresses() -> None:
-    for name, replication in (
-        ("pacemaker", "10.99.1.100"),
-        ("keepalived", ""),
-        ("vote", ""),
-        ("shared", ""),
-        ("san", ""),
-    ):
-        cluster = Cluster("paper", "10.99", "bookworm", Path("/nonexistent"), stack=STACKS[name])
-        assert cluster.playbooks.inventory.name == f"lab_{name}"
-        assert (cluster.write, cluster.replication) == ("10.99.0.100", replication)
-    assert Cluster("paper", "10.99", "bookworm", Path("/nonexistent")).stack.name == "pacemaker"
 
 
 SIMULATED = """\

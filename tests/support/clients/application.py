@@ -19,9 +19,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
 
 from ..failures.fault_run import FaultLog, FaultRun
-from ..servers.cluster import NEWEST_PSQL
+from ..servers.cluster import NEWEST_PSQL, Cluster
 from ..servers.drbd import disk_state
-from ..servers.examples import SHOP, ExampleCluster
+from ..servers.examples import SHOP
 from ..servers.lab import Server, patient, wait_until
 from . import legacy, load
 
@@ -61,9 +61,8 @@ class Application:
     :ivar answers: what the queries of that database must return.
     """
 
-    def __init__(self, cluster: ExampleCluster, office: legacy.HeadOffice | None = None) -> None:
+    def __init__(self, cluster: Cluster, office: legacy.HeadOffice | None = None) -> None:
         self.office, self.answers = office, {}
-        self.notes: list[str] = []
         self.cluster, self.hosts = cluster, ""
         self.faults = FaultLog(cluster.work / "faults.json")
         self._load = contextlib.ExitStack()
@@ -124,7 +123,7 @@ class Application:
         """Run SQL in its untidy database as postgres, by default on the primary."""
         return self.cluster.must_sql(server or self.cluster.primary(), statement, legacy.LEGACY, timeout=LONG_SECONDS)
 
-    def must_answer_as_before(self, cluster: ExampleCluster | None = None) -> None:
+    def must_answer_as_before(self, cluster: Cluster | None = None) -> None:
         """Compare what the untidy database returns on each node, by default of its own cluster."""
         cluster = cluster or self.cluster
         for server in cluster.servers():
@@ -233,7 +232,7 @@ class Application:
 
 
 @contextlib.contextmanager
-def application_on(cluster: ExampleCluster, *, untidy: bool = False) -> Iterator[Application]:
+def application_on(cluster: Cluster, *, untidy: bool = False) -> Iterator[Application]:
     """Provide the application, not yet started, and stop its load afterwards.
 
     :param untidy: it also has the database of ``legacy.sql``.
@@ -244,6 +243,23 @@ def application_on(cluster: ExampleCluster, *, untidy: bool = False) -> Iterator
             yield application
         finally:
             application.stop()
+
+
+def create_ledgers(cluster: Cluster) -> None:
+    """Create only what the writer and the observers need, for tests without the application."""
+    primary, directories = cluster.primary(), cluster.settings.get("postgresql_tablespace_directories")
+    statements = [
+        f"SELECT 'CREATE ROLE {SHOP} LOGIN' WHERE to_regrole('{SHOP}') IS NULL \\gexec",
+        f"ALTER ROLE {SHOP} PASSWORD '{cluster.password}';",
+        f"CREATE TABLESPACE far LOCATION '{directories[0]}';" if directories else "",
+        f"SELECT 'CREATE DATABASE {SHOP} OWNER {SHOP}{' TABLESPACE far' if directories else ''}'"
+        f" WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{SHOP}') \\gexec",
+        f"\\connect {SHOP}",
+        f"SET ROLE {SHOP}; {WRITTEN}; {OBSERVED};",
+    ]
+    cluster.must_sql(primary, "\n".join(statements))
+    if cluster.stack.reads_on_standbys:
+        cluster.wait_replayed(primary, *(server for server in cluster.servers() if server.name != primary.name))
 
 
 def must_deploy_and_start(application: Application) -> None:

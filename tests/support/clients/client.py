@@ -7,8 +7,8 @@ import os
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Login
 
-DATABASE = "pgha_test"
-USER = "pgha_test"
+DATABASE = "shop"
+USER = "shop"
 
 
 def login(port: int) -> Login:

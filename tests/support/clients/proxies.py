@@ -28,10 +28,10 @@ NODE = "SELECT inet_server_addr()"
 
 def vip(cluster: Cluster) -> str:
     """Return the proxies' VIP."""
-    return f"{cluster.prefix}.0.102"
+    return f"{cluster.prefix}.0.120"
 
 
-def active(cluster: Cluster, names: tuple[str, ...] = ("p1", "p2")) -> Server:
+def active(cluster: Cluster, names: tuple[str, ...] = ("proxy1", "proxy2")) -> Server:
     """Return the host that holds it."""
 
     def holders() -> list[Server]:
@@ -46,14 +46,14 @@ def entries(cluster: Cluster) -> dict[str, tuple[str, int]]:
     """Return the address and port of each way to the primary. Without a VIP, the client tries each host in turn."""
     if cluster.write:
         return {DIRECT: (cluster.write, 5432), **{name: (vip(cluster), port) for name, port in PORTS.items()}}
-    nodes, hosts = (",".join(cluster.lab[f"{kind}{number}"].address for number in (1, 2)) for kind in "np")
+    nodes, hosts = (",".join(cluster.lab[f"{kind}{number}"].address for number in (1, 2)) for kind in ("db", "proxy"))
     return {DIRECT: (nodes, 5432), "haproxy": (hosts, PORTS["haproxy"]), "pgbouncer": (hosts, PORTS["pgbouncer"])}
 
 
 def connect(cluster: Cluster, host: str, port: int, **options: Any) -> Any:
     """Connect as the tests' user, and verify the server's certificate and name."""
     login = {"dbname": DATABASE, "user": USER, "password": cluster.password, "connect_timeout": 3}
-    tls = {"sslmode": "verify-full", "sslrootcert": cluster.lab.directory / f"{cluster.name}-ca.crt"}
+    tls = {"sslmode": "verify-full", "sslrootcert": cluster.secrets_file.with_name(f"{cluster.cluster_name}-ca.crt")}
     connection = psycopg2.connect(host=host, port=port, **{**login, **tls, **options})
     connection.autocommit = True
     return connection

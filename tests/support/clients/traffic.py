@@ -90,7 +90,7 @@ class Traffic:
     place: Endpoints
     directory: Path
     name: str
-    seconds: float = 1200.0
+    seconds: float = 3600.0
     answer_seconds: float = 1.0
     interval: float | None = None
     eager: bool = False

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
-from ..servers.stacks import ARCHIVE
+from ..servers.setups import ARCHIVE
 from .faults import service_paused
 
 

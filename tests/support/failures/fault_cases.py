@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import secrets
 import time
 import warnings
@@ -32,11 +31,6 @@ def unchanged(_cluster: Cluster) -> Iterator[None]:
     yield
 
 
-# PGHA_FAULTS=short runs the most important faults; the default, full, runs all.
-SHORT = os.environ.get("PGHA_FAULTS", "full") == "short"
-full_only = pytest.mark.full_only
-
-
 @dataclass(frozen=True)
 class Fault:
     """A fault and its expected result.
@@ -45,7 +39,6 @@ class Fault:
     :ivar alone: whether the primary has no standby while the fault lasts.
     :ivar steady: whether PostgreSQL on the primary must keep running undisturbed.
     :ivar suspends: whether the primary resumes afterwards, unless it was fenced.
-    :ivar short: whether it runs with PGHA_FAULTS=short.
     """
 
     name: str
@@ -55,20 +48,11 @@ class Fault:
     alone: bool = True
     steady: bool = False
     suspends: bool = False
-    short: bool = False
 
 
 def each(faults: Iterable[Fault]) -> pytest.MarkDecorator:
     """Return the marker that parametrizes a test with these faults."""
-    parameters = [
-        pytest.param(
-            fault,
-            id=fault.name.replace(" ", "-"),
-            marks=[] if fault.short else [full_only],
-        )
-        for fault in faults
-    ]
-    return pytest.mark.parametrize("fault", parameters)
+    return pytest.mark.parametrize("fault", faults, ids=lambda fault: fault.name.replace(" ", "-"))
 
 
 def must_survive(clients: Cluster, fault_log: FaultLog, fault: Fault) -> FaultRun:

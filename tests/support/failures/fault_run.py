@@ -125,6 +125,7 @@ class FaultLog:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.measured: list[Measurement] = []
+        self.notes: list[str] = []
         self.kept: dict[str, int] = {}
 
     @contextlib.contextmanager
@@ -176,4 +177,4 @@ class FaultLog:
             seconds = (one.write_outage, one.read_outage, one.healthy_after)
             times = "".join(f" {'-':>8}" if math.isnan(value) else f" {value:7.1f}s" for value in seconds)
             lines.append(f"{one.fault:34} {moved:>8}{times} {one.commits:8}  {commands}")
-        return lines
+        return [*lines, *self.notes]

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from ..clients.application import Application
 from ..clients.traffic import Traffic
-from ..servers.examples import ExampleCluster
+from ..servers.cluster import Cluster
 from ..servers.lab import wait_until
 from . import faults
 
@@ -51,7 +51,7 @@ class Fault:
         """The attributes of its traffic."""
         return {"reconnects": True, "eager": not self.slows, "answer_seconds": 30.0 if self.slows else 1.0}
 
-    def words_for(self, cluster: ExampleCluster) -> list[str]:
+    def words_for(self, cluster: Cluster) -> list[str]:
         """Return the words with the network that carries the WAL."""
         network = "replication" if "replication" in cluster.servers()[0].addresses else "public"
         return [word.format(network=network) for word in self.words]

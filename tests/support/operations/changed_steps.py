@@ -14,7 +14,7 @@ from pathlib import Path
 from ..clients.application import Application
 from ..failures import faults
 from ..failures.changes import HARMLESS, NAMED, PRELUDE, Change
-from ..servers.examples import ExampleCluster
+from ..servers.cluster import Cluster
 from ..servers.lab import Server, replace_address, wait_until
 from . import steps
 from .drills import report_in
@@ -23,7 +23,7 @@ BATCHES = sorted({change.batch for change in NAMED.values()} - {0})
 LIMITS = "grep -E 'open files|locked memory' /proc/$(head -1 /var/lib/postgresql/*/main/postmaster.pid)/limits"
 
 
-def _make(cluster: ExampleCluster, changes: Iterable[Change]) -> list[Change]:
+def _make(cluster: Cluster, changes: Iterable[Change]) -> list[Change]:
     primary = cluster.primary()
     nodes = {"primary": [primary], "standby": [cluster.other(primary)], "both": cluster.servers()}
     has_agent = primary.ssh("test -e /etc/pgha/agent.json").rc == 0
@@ -34,7 +34,7 @@ def _make(cluster: ExampleCluster, changes: Iterable[Change]) -> list[Change]:
     return made
 
 
-def _follow(cluster: ExampleCluster, advice: Iterable[str]) -> None:
+def _follow(cluster: Cluster, advice: Iterable[str]) -> None:
     """Run the commands for the nodes word for word, and then a plain deploy if that is advised."""
     commands = {step: re.fullmatch(r"on (\S+): (.*)", step) for step in advice}
     for found in filter(None, commands.values()):
@@ -145,7 +145,7 @@ def must_pass_the_drill_when_hardened(application: Application) -> None:
         assert len(report_in(Path(directory))["faults"]) > 3
 
 
-def _readdress(cluster: ExampleCluster, server: Server) -> None:
+def _readdress(cluster: Cluster, server: Server) -> None:
     """Change its public and replication addresses, on the host and in the inventory."""
     for network in server.addresses.keys() - {"management"}:
         old = server.addresses[network]

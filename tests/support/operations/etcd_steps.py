@@ -14,29 +14,29 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 
 from ..clients.application import Application
 from ..failures import faults
-from ..servers.examples import ExampleCluster
+from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
 from . import steps
 
 
-def unit(cluster: ExampleCluster) -> str:
+def unit(cluster: Cluster) -> str:
     """Return the service of a member."""
     return f"pgha-etcd-{cluster.cluster_name}"
 
 
-def etcdctl(cluster: ExampleCluster, server: Server, words: str) -> str:
+def etcdctl(cluster: Cluster, server: Server, words: str) -> str:
     """Run etcdctl as the manual says."""
     return server.must(f". /etc/pgha/etcd/{cluster.cluster_name}/etcdctl.env && etcdctl {words}")
 
 
-def member_ids(cluster: ExampleCluster, server: Server) -> dict[str, str]:
+def member_ids(cluster: Cluster, server: Server) -> dict[str, str]:
     """Return the ID of each member."""
     listed = re.findall(r"(?m)^(\w+), started, ([^,]+),", etcdctl(cluster, server, "member list"))
     return {name: number for number, name in listed}
 
 
 @contextlib.contextmanager
-def stopped(cluster: ExampleCluster, *servers: Server) -> Iterator[None]:
+def stopped(cluster: Cluster, *servers: Server) -> Iterator[None]:
     """Stop these members."""
     with contextlib.ExitStack() as undo:
         for server in servers:
@@ -44,7 +44,7 @@ def stopped(cluster: ExampleCluster, *servers: Server) -> Iterator[None]:
         yield
 
 
-def wipe(cluster: ExampleCluster, server: Server) -> None:
+def wipe(cluster: Cluster, server: Server) -> None:
     """Delete a member's data. It must not start again by itself."""
     name = unit(cluster)
     server.must(f"systemctl stop {name} && rm -r /var/lib/{name}/data && systemctl start {name}")

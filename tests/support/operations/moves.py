@@ -10,15 +10,14 @@ from typing import Any
 
 from ..clients import legacy
 from ..clients.application import Application
-from ..servers.examples import SHOP, ExampleCluster
+from ..servers.cluster import Cluster
+from ..servers.examples import SHOP
 from ..servers.lab import wait_until
 from .sites import OUTAGE_SECONDS, Sites, describe, entry_of
 
 ACCEPT = "ddl_freeze,replica_identity_full,left_behind"
 ARCHIVE = "archive"
 """The second database."""
-ROUND_TRIP_SECONDS = 0.002
-"""Both clusters are in one place."""
 LEGACY_OBSTACLES = (
     "the subscription rates",
     "the table public.tags has no replica identity",
@@ -62,8 +61,6 @@ def declare(sites: Sites, source: dict[str, Any] | None = None) -> None:
     if sites.application.office:
         variables["pgha_postgresql_settings"]["max_logical_replication_workers"] = 5
     for cluster in (old, new):
-        if cluster is new and sites.application.office:
-            variables["postgresql_extra_packages"] = [legacy.PACKAGE.replace("15", "17")]
         cluster.declare("application", variables)
         cluster.playbooks.variables["pgha_client_networks"] = [f"{one.prefix}.0.0/16" for one in (old, new)]
 
@@ -86,7 +83,7 @@ def must_follow(sites: Sites, accept: str = ACCEPT) -> None:
     must_be_copy(sites.standby)
 
 
-def must_be_copy(cluster: ExampleCluster) -> None:
+def must_be_copy(cluster: Cluster) -> None:
     """Wait until the status shows a healthy and redundant logical copy."""
     seen = {}
 
@@ -113,11 +110,11 @@ def must_promote(sites: Sites, name: str, killed_at: str = "", **variables: Any)
         outage = traffic.outages(began)[0]
     traffic.check_guarantees(sites.primary.rows(traffic))
     application.wait_busy()
-    application.notes.append(f"{name}: write outage {outage:.1f} s")
+    application.faults.notes.append(f"{name}: write outage {outage:.1f} s")
     return outage
 
 
-def must_end(application: Application, playing: ExampleCluster, other: ExampleCluster) -> None:
+def must_end(application: Application, playing: Cluster, other: Cluster) -> None:
     """End the move. Neither primary keeps anything of it."""
     playing.playbooks.must("end_move", pgha_confirm=playing.cluster_name)
     left = """SELECT rolname FROM pg_roles WHERE rolname = 'pgha_move' UNION ALL SELECT subname FROM pg_subscription

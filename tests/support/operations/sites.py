@@ -17,15 +17,17 @@ from typing import Any
 from ..clients.application import Application
 from ..clients.traffic import Traffic
 from ..servers import health, wan
-from ..servers.examples import SHOP, Example, ExampleCluster, on_a_lab
+from ..servers.cluster import Cluster
+from ..servers.examples import SHOP, Example
 from ..servers.lab import Server, wait_until
+from ..servers.provision import on_a_lab
 from . import drills
 
 OUTAGE_SECONDS = 120
 IDENTITY = "stat -c %i /var/lib/postgresql/*/main"
 
 
-def describe(cluster: ExampleCluster) -> dict[str, Any]:
+def describe(cluster: Cluster) -> dict[str, Any]:
     """Return a cluster as its peer's inventory names it. A lab's node may connect from any of its networks."""
     hosts = [server.address for server in cluster.servers()]
     return {"cluster": cluster.cluster_name, "hosts": hosts, "networks": f"{cluster.prefix}.0.0/16"}
@@ -36,14 +38,14 @@ def site_of(server: Server) -> dict[str, Any]:
     return server.published().get("vitals", {}).get("site", {})
 
 
-def must_follow(standby: ExampleCluster, source: ExampleCluster, primary: Server | None = None) -> None:
+def must_follow(standby: Cluster, source: Cluster, primary: Server | None = None) -> None:
     """Wait until every node has replayed what the source has now."""
     standby.wait_replayed(primary or source.primary(), *standby.servers(), deadline=180)
     for server in standby.servers():
         wait_until(lambda s=server: site_of(s).get("streaming"), 60, f"{server.name} reports that it streams")
 
 
-def must_be_standby_cluster(standby: ExampleCluster) -> None:
+def must_be_standby_cluster(standby: Cluster) -> None:
     """Fail unless the status and the health endpoints show a healthy standby cluster."""
     status = standby.status()
     assert (status["state"], status["redundant"], status["primary"]) == ("ok", True, None), status["findings"]
@@ -61,10 +63,10 @@ class Sites:
     """
 
     application: Application
-    standby: ExampleCluster
+    standby: Cluster
 
     @property
-    def primary(self) -> ExampleCluster:
+    def primary(self) -> Cluster:
         """The cluster that accepts writes now."""
         return self.application.cluster
 
@@ -171,7 +173,7 @@ class Sites:
         return outage
 
 
-def entry_of(cluster: ExampleCluster) -> str:
+def entry_of(cluster: Cluster) -> str:
     """Return the hosts at which clients look for a cluster's primary."""
     return cluster.write or ",".join(server.address for server in cluster.servers())
 
@@ -182,9 +184,7 @@ def stated_commit(output: str) -> int:
 
 
 @contextlib.contextmanager
-def second_site(
-    first: ExampleCluster, example: Example, round_trip: float = wan.ROUND_TRIP_SECONDS
-) -> Iterator[ExampleCluster]:
+def second_site(first: Cluster, example: Example, round_trip: float = wan.ROUND_TRIP_SECONDS) -> Iterator[Cluster]:
     """Provide the empty servers of another site, with a cluster of another name and the same application password."""
     with on_a_lab(example) as second, wan.between(first.prefix, second.prefix, round_trip):
         second.cluster_name, second.password = f"{SHOP}-dr", first.password

@@ -11,6 +11,7 @@ import re
 import time
 from collections.abc import Callable, Iterator
 
+import psycopg
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.readers import DEFAULTS
 
@@ -19,6 +20,7 @@ from ..clients.application import SHOP, Application
 from ..clients.proxies import PORTS, READ_PORT
 from ..clients.traffic import Endpoints
 from ..failures import faults
+from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
 from ..servers.reboots import rebooting
 
@@ -35,6 +37,45 @@ ENTRIES = {
 }
 """The port of each way into the cluster, and whether it takes writes."""
 Fault = Callable[[Server], contextlib.AbstractContextManager[None]]
+
+
+def ports_of(cluster: Cluster) -> dict[str, tuple[str, int]]:
+    """Return the address and port of each of the ENTRIES that a cluster has."""
+    settings, proxy_hosts = cluster.settings, cluster.group("pgha_proxy")
+    found = {"write VIP": cluster.write or cluster.primary().address, "read VIP": cluster.read}
+    if proxy_hosts:
+        proxy = settings.get("pgha_proxy_vip") or cluster.lab[proxy_hosts[0]].address
+        enabled = {
+            "HAProxy write": "haproxy",
+            "HAProxy read": "haproxy",
+            "PgBouncer": "pgbouncer",
+            "Pgpool-II": "pgpool",
+        }
+        found |= {entry: proxy for entry, name in enabled.items() if settings.get(f"pgha_{name}")}
+    return {entry: (host, ENTRIES[entry][0]) for entry, host in found.items() if host}
+
+
+def must_deploy_again_unnoticed(application: Application) -> None:
+    """Run a full deploy under load. It changes nothing, and on each port an open session and a new one work."""
+    cluster = application.cluster
+
+    def connect(host: str, port: int) -> psycopg.Connection:
+        login = {"dbname": SHOP, "user": SHOP, "password": cluster.password}
+        return psycopg.connect(
+            host=host, port=port, connect_timeout=30, tcp_user_timeout=30_000, autocommit=True, **login
+        )
+
+    ports = ports_of(cluster)
+    with application.step("second deploy", answer_seconds=100.0) as run, contextlib.ExitStack() as stack:
+        sessions = {entry: stack.enter_context(connect(*place)) for entry, place in ports.items()}
+        again = cluster.playbooks.must("deploy", pgha_thorough=True)
+        assert not again.changed, again.changes
+        for entry, place in ports.items():
+            for session in (sessions[entry], stack.enter_context(connect(*place))):
+                assert session.execute("SELECT count(*) > 0 FROM written").fetchall() == [(True,)], entry
+        run.must_stay(1)
+        failed = [attempt for attempt in run.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
+        assert not failed, failed[:3]
 
 
 def must_switch_over(application: Application) -> None:
@@ -94,7 +135,7 @@ def must_switch_over_from_a_node(application: Application, pooler: Server | None
             pooler.must(mode.format("transaction"))
             stack.callback(pooler.must, mode.format("session"))
             stack.enter_context(without_pooled_errors(application, pooler))
-        application.notes.append(f"pgha switchover: {switch_over_on(standby):.2f} s from Enter to the start")
+        application.faults.notes.append(f"pgha switchover: {switch_over_on(standby):.2f} s from Enter to the start")
         assert cluster.primary().name != primary.name
 
 
@@ -203,8 +244,7 @@ def must_restore(application: Application) -> None:
 def must_serve_driver(application: Application, driver: str, entry: str) -> None:
     """Use one of the ENTRIES of a cluster with a proxy host, and require the right answers."""
     cluster = application.cluster
-    port, writable = ENTRIES[entry]
-    host = {"write VIP": cluster.write, "read VIP": cluster.read}.get(entry) or cluster.lab["proxy1"].address
+    (host, port), writable = ports_of(cluster)[entry], ENTRIES[entry][1]
     for statements in (drivers.WRITES, drivers.READS) if writable else (drivers.READS,):
         assert drivers.DRIVERS[driver](host, application.login(port), statements) == drivers.EXPECTED, (driver, entry)
 

@@ -7,16 +7,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ...compat.shape import breaks, shape_of
 from ..clients.application import Application, must_deploy_and_start
 from ..fakes.installed import new_secrets, secrets_file
-from ..servers.examples import BACKUPS, PROXIES, Example, ExampleCluster
+from ..servers.cluster import Cluster
+from ..servers.examples import Example
 from . import releases, steps
-
-
-def example_of(commit: str, directory: Path, lab: str, prefix: str) -> Example:
-    """Return the release's own example: an upgrade must need no edit."""
-    return Example("vote", lab, prefix, additions=(PROXIES, BACKUPS), tree=releases.export(commit, directory))
+from .shape import breaks, shape_of
 
 
 def must_deploy_the_release(application: Application, example: Example, then: str = "backup") -> None:
@@ -40,14 +36,14 @@ def must_upgrade(application: Application, example: Example) -> None:
     assert not breaks(promised, shape_of(cluster.status()))
 
 
-def must_refuse(cluster: ExampleCluster, reason: str, playbook: str, *options: str, **variables: object) -> None:
+def must_refuse(cluster: Cluster, reason: str, playbook: str, *options: str, **variables: object) -> None:
     """Run a playbook that must fail for this reason before any change."""
     result = cluster.playbooks.run(playbook, *options, **variables)
     assert not result.changed, result.changes
     assert reason in result.errors, result.output[-3000:]
 
 
-def must_refuse_other_secrets(cluster: ExampleCluster, directory: Path, playbook: str, *options: str) -> None:
+def must_refuse_other_secrets(cluster: Cluster, directory: Path, playbook: str, *options: str) -> None:
     """Run a playbook with the secrets file of another cluster."""
     path = secrets_file(directory / "other.yml", new_secrets())
     must_refuse(cluster, "belongs to another cluster", playbook, *options, pgha_secrets_file=str(path))

@@ -17,7 +17,9 @@ REPOSITORY = "/var/lib/pgbackrest"
 
 def pgbackrest(cluster: Cluster, server: Server, words: str) -> str:
     """Run pgBackRest as an operator would."""
-    return server.must(f"cd / && runuser -u postgres -- pgbackrest --stanza={cluster.name} {words}", timeout=600)
+    return server.must(
+        f"cd / && runuser -u postgres -- pgbackrest --stanza={cluster.cluster_name} {words}", timeout=600
+    )
 
 
 def backups(cluster: Cluster) -> list[dict[str, Any]]:
@@ -33,7 +35,7 @@ def fill_segment(cluster: Cluster, server: Server) -> str:
 
 def archived(cluster: Cluster, segment: str) -> str:
     """Return the path of a segment on the repository host; empty if it is not there."""
-    return cluster.lab["b1"].must(f"find {REPOSITORY}/archive -name '{segment}-*.zst'")
+    return cluster.lab["backup1"].must(f"find {REPOSITORY}/archive -name '{segment}-*.zst'")
 
 
 def archive_segment(cluster: Cluster) -> str:
@@ -59,7 +61,7 @@ def commits(cluster: Cluster) -> str:
 
 def restore(cluster: Cluster, **target: Any) -> PlaybookResult:
     """Restore, and require a redundant cluster without findings."""
-    result = cluster.playbooks.must("restore", pgha_confirm=cluster.name, **target)
+    result = cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, **target)
     assert "OK: healthy; redundant" in result.output, result.output[-3000:]
     cluster.wait_healthy()
     return result

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 import secrets
 import shlex
@@ -17,18 +16,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
+import yaml
 
-from ..clients.client import DATABASE, USER
 from ..clients.traffic import Endpoints, Traffic
-from ..operations.playbooks import PROJECT, Playbooks
-from .lab import Answer, Lab, Server, wait_until
-from .scenarios import WITH_BACKUPS, scenario_variables
+from ..operations.playbooks import Playbooks
+from .examples import SHOP, Example, hosts_in, variables_in
+from .lab import ROOT, Answer, Lab, Server, wait_until
 from .snapshot import Snapshot, can_save
-from .stacks import STACKS, Stack, chosen_stack
+from .stacks import STACKS
 
-DATABASE_SERVERS = ("n1", "n2")
+UNAIDED_SECONDS = 300.0
 HEALTHY_SECONDS = 90.0
 # Overrides any defaults that a test has configured.
 SESSION = r"PGOPTIONS='-c default_transaction_isolation=read\ committed -c statement_timeout=0'"
@@ -57,81 +54,102 @@ class NodeState:
 
 
 class Cluster:
-    """The cluster that a lab inventory describes, on one lab.
+    """The cluster of an example inventory, on a lab of its own.
 
+    :ivar work: has the inventory, the ledgers and the logs.
+    :ivar inventory: the edited copy of the example.
+    :ivar vips: its VIPs by kind.
     :ivar database: its database nodes; a test that adds one updates this.
     :ivar watched: other lab nodes that are also observed.
     :ivar preamble: SQL that runs before each direct query, for settings that not every PostgreSQL version knows.
     :ivar after_restore: called when a restore has discarded the rows that were written since the save.
-    :cvar client_database: the database of the writer and the observers.
+    :ivar has_operator: after a fault, the playbooks that status advises are run. Otherwise it must heal by itself.
+    :ivar commit_seconds: the time between two commits of a writer.
     """
 
-    client_database = DATABASE
-
-    def __init__(self, name: str, prefix: str, release: str, work: Path, *, stack: Stack = STACKS["pacemaker"]) -> None:
-        self.stack = stack
-        self.name = name
-        self.prefix = prefix
-        self.release = release
-        self.work = work
+    def __init__(self, example: Example, work: Path) -> None:
+        self.example, self.work, self.inventory = example, work, work / "inventory"
+        self.name, self.prefix, self.release = example.lab, example.prefix, example.release
         self.password = secrets.token_urlsafe(24)
-        # The observers must reach a node over any remaining network.
-        networks = [f"{prefix}.{number}.0/24" for number in range(3)]
-        self.playbooks = Playbooks(
-            PROJECT / "inventories" / f"lab_{stack.name}",
-            {
-                "lab_name": name,
-                "lab_prefix": prefix,
-                "lab_release": release,
-                "pgha_client_networks": networks,
-                **stack.variables,
-            },
-        )
-        self.database: tuple[str, ...] = stack.nodes
+        example.write(self.inventory)
+        variables = {"ansible_ssh_common_args": self.ssh_options, **example.extra_variables()}
+        self.playbooks = Playbooks(self.inventory, variables)
+        self.stack = STACKS[example.storage or self.settings["pgha_stack"]]
+        self.cluster_name: str = self.settings["pgha_cluster_name"]
+        self.vips: Mapping[str, str] = self.settings.get("pgha_virtual_addresses", {})
+        self.database = self.group("pgha_database")
         self.watched: tuple[str, ...] = ()
         self.preamble = ""
+        self.has_operator = False
+        self.commit_seconds = 0.05
         self.runs: Iterator[int] = iter(range(1, 1000))
         self.after_restore: list[Callable[[], None]] = []
         self._snapshot: Snapshot | None = None
         self._saved_inputs: object = None
 
-    @classmethod
-    def chosen(cls, work: Path, environment: Mapping[str, str] | None = None) -> Cluster:
-        """Return the cluster that the environment selects, as the Molecule scenarios do."""
-        environment = os.environ if environment is None else environment
-        cluster = cls(
-            environment.get("PGHA_LAB", "molecule"),
-            environment.get("PGHA_PREFIX", "10.86"),
-            environment.get("PGHA_RELEASE", "bookworm"),
-            work,
-            stack=chosen_stack(environment),
-        )
-        scenario = scenario_variables(environment.get("MOLECULE_SCENARIO_NAME", ""), cluster.stack.name, cluster.prefix)
-        cluster.playbooks.variables = {**cluster.playbooks.variables, **scenario}
-        if environment.get("MOLECULE_SCENARIO_NAME") in WITH_BACKUPS:
-            cluster.playbooks.further = (PROJECT / "inventories" / "demo" / "backup.yml",)
-        return cluster
+    # The inventory
+
+    @property
+    def settings(self) -> dict[str, Any]:
+        """The variables that all hosts have now."""
+        return {**variables_in(self.inventory), **self.playbooks.variables}
+
+    def group(self, name: str) -> tuple[str, ...]:
+        """Return the hosts of a group."""
+        return tuple(host for host, group in hosts_in(self.inventory) if group == name)
+
+    def declare(self, name: str, variables: Mapping[str, Any]) -> None:
+        """Add variables for all hosts to the inventory, in a file of this name."""
+        text = yaml.safe_dump({"all": {"vars": dict(variables)}})
+        (self.inventory / f"vars_{name}.yml").write_text(text, encoding="utf-8")
+
+    def playbooks_with(self, addition: str) -> Playbooks:
+        """Return the playbooks on the inventory and a further file."""
+        path = self.work / f"addition-{next(self.runs)}.yml"
+        path.write_text(self.example.filled(addition), encoding="utf-8")
+        return Playbooks(self.playbooks.inventory, self.playbooks.variables, path)
+
+    @property
+    def fenced(self) -> bool:
+        """Whether the example's nodes have fence devices."""
+        return "pgha_fence_devices" in (self.inventory / "hosts.yml").read_text(encoding="utf-8")
+
+    @property
+    def secrets_file(self) -> Path:
+        """Where the examples keep the cluster's secrets."""
+        return self.inventory / "group_vars" / "secrets.yml"
+
+    @property
+    def ssh_options(self) -> str:
+        """The key and the known hosts, which a user has in ``~/.ssh``."""
+        directory = ROOT / self.name
+        key, known = directory / "ssh" / "id_ed25519", directory / "known_hosts"
+        return f"-o IdentityFile={key} -o IdentitiesOnly=yes -o UserKnownHostsFile={known}"
+
+    def _vip(self, kind: str) -> str:
+        return str(self.playbooks.variables.get("pgha_virtual_addresses", self.vips).get(kind, ""))
+
+    @property
+    def write(self) -> str:
+        """The write VIP; empty if there is none."""
+        return self._vip("write")
+
+    @property
+    def read(self) -> str:
+        """The read VIP; empty if there is none."""
+        return self._vip("read")
+
+    @property
+    def replication(self) -> str:
+        """The replication VIP; empty if there is none."""
+        return self._vip("replication")
+
+    # The servers
 
     @property
     def lab(self) -> Lab:
         """The lab, read on every access because it may just have been created."""
         return Lab(self.name)
-
-    @property
-    def write(self) -> str:
-        """The write VIP; empty if the stack has none."""
-        return f"{self.prefix}.0.100" if "write" in self.stack.virtual else ""
-
-    @property
-    def read(self) -> str:
-        """The read VIP; empty if the stack has none."""
-        return f"{self.prefix}.0.101" if "read" in self.stack.virtual else ""
-
-    @property
-    def replication(self) -> str:
-        """The replication VIP; empty if the stack has none."""
-        given = self.playbooks.variables.get("pgha_virtual_addresses", {"replication": f"{self.prefix}.1.100"})
-        return str(given["replication"]) if "replication" in self.stack.virtual else ""
 
     def servers(self) -> list[Server]:
         """Return the database nodes."""
@@ -247,7 +265,12 @@ class Cluster:
     # Operator actions
 
     def recover(self) -> list[str]:
-        """Recover the cluster using only what `status` advises; return the commands that were needed."""
+        """Wait until the cluster is healthy; return the commands that its operator needed, as `status` advised them."""
+        if not self.has_operator:
+            for server in self.lab:
+                server.wait_booted()
+            self.wait_healthy(UNAIDED_SECONDS)
+            return []
         advised = wait_until(self.advice, HEALTHY_SECONDS, "the cluster is healthy, or status advises a command")
         commands = []
         while advised != [()]:
@@ -324,7 +347,7 @@ class Cluster:
     def save(self) -> None:
         """Save the lab, which must be healthy."""
         self.wait_healthy()
-        self._snapshot, self._saved_inputs = Snapshot(self.lab), self._inputs()
+        self._snapshot, self._saved_inputs = Snapshot(self.lab, self.secrets_file.parent), self._inputs()
         self._snapshot.save()
         # On a slow host the freeze may outlast the failure tolerance.
         self.recover()
@@ -356,32 +379,6 @@ class Cluster:
 
     # Client actions
 
-    def prepare_clients(self) -> None:
-        """Create the clients' database, and their user with this session's password."""
-        primary = self.primary()
-        # An inventory with proxies declares the user, because they need its password.
-        if (declared := self.lab.directory / "app_password").exists():
-            self.password = declared.read_text(encoding="utf-8").strip()
-        statements = [
-            f"SELECT 'CREATE ROLE {USER} LOGIN'"
-            f" WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '{USER}') \\gexec",
-            f"ALTER ROLE {USER} PASSWORD '{self.password}';",
-            *self.stack.tablespace,
-            f"SELECT 'CREATE DATABASE {DATABASE} OWNER {USER}{' TABLESPACE far' if self.stack.tablespace else ''}'"
-            f" WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{DATABASE}') \\gexec",
-            f"\\connect {DATABASE}",
-            f"SET ROLE {USER};",
-            f"{WRITTEN};",
-            f"{OBSERVED};",
-        ]
-        self.must_sql(primary, "\n".join(statements))
-        if not self.stack.reads_on_standbys:
-            return
-        # A standby may answer before it has replayed all this: a commit only waits for the flush.
-        made = "SELECT to_regclass('observed') IS NOT NULL"
-        standby = self.other(primary)
-        wait_until(lambda: self.sql(standby, made, DATABASE) == "t", 30, f"the clients' tables on {standby.name}")
-
     def traffic(self, name: str) -> Traffic:
         """Return the writer, reader and observers as a context manager."""
         servers = [*self.servers(), *(self.lab[name] for name in self.watched)]
@@ -389,18 +386,18 @@ class Cluster:
             {one.name: one.addresses for one in servers}, self.write, self.read, self.replication, self.password
         )
         run = f"{next(self.runs):02d}-{name}"
-        return Traffic(place, self.work / run, f"{run}-{time.time():.0f}")
+        return Traffic(place, self.work / run, f"{run}-{time.time():.0f}", interval=self.commit_seconds)
 
     def rows(self, traffic: Traffic) -> list[int]:
         """Return the rows of a writer that the primary has."""
         query = f"SELECT number FROM written WHERE writer = '{traffic.name}'"
-        text = self.must_sql(self.primary(), query, self.client_database)
+        text = self.must_sql(self.primary(), query, SHOP)
         return [int(line) for line in text.splitlines()]
 
     def written(self) -> dict[str, int]:
         """Return the number of rows on the primary for each writer so far."""
         query = "SELECT writer, count(*) FROM written GROUP BY writer"
-        text = self.must_sql(self.primary(), query, self.client_database)
+        text = self.must_sql(self.primary(), query, SHOP)
         return {writer: int(count) for writer, _bar, count in (line.rpartition("|") for line in text.splitlines())}
 
     def finding_codes(self) -> set[str]:

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 from ..clients.application import Application
-from .examples import SHOP, ExampleCluster
+from .cluster import Cluster
+from .examples import SHOP
 from .lab import Server
 
 USER = "mover"
@@ -36,7 +37,7 @@ def install(application: Application, client_prefixes: tuple[str, ...], packages
     return server
 
 
-def declare_application(standby: ExampleCluster, application: Application) -> None:
+def declare_application(standby: Cluster, application: Application) -> None:
     """Give the standby cluster what the application needs, and admit the clients of both labs."""
     standby.declare("application", application.variables)
     standby.playbooks.variables["pgha_client_networks"] = [

@@ -18,7 +18,7 @@ FILES_VANISHED = 24
 URGENT = ("nice", "-n", "-20")
 PACKAGED = ("--exclude=/usr", "--exclude=/var/lib/dpkg")
 CONTROLLER_FILES = ("secrets.yml", "*-ca.crt")
-"""The controller's state about a cluster, in the lab's directory. The deploy record is on the servers."""
+"""The controller's state about a cluster, beside its inventory. The deploy record is on the servers."""
 
 
 def can_save(lab: Lab) -> bool:
@@ -33,12 +33,16 @@ def _copy_controller_files(source: Path, target: Path) -> None:
 
 
 class Snapshot:
-    """The one saved state of a lab. It is stored in the lab's directory, and removed with the lab."""
+    """The one saved state of a lab. It is stored in the lab's directory, and removed with the lab.
 
-    def __init__(self, lab: Lab, runner: Runner = run) -> None:
+    :ivar controller: the directory with the secrets file.
+    """
+
+    def __init__(self, lab: Lab, controller: Path, runner: Runner = run) -> None:
         if not can_save(lab):
             raise LabError(f"the lab {lab.name} has servers with their own kernel, which cannot be saved")
         self.lab = lab
+        self.controller = controller
         self.runner = runner
         self.directory = lab.directory / ".snapshot"
         self.layers: dict[str, Path] = {}
@@ -56,7 +60,7 @@ class Snapshot:
         # The freeze should be shorter than the failure tolerance. Most files are packaged, and those do not change.
         with self._frozen():
             self._on_all(lambda server: self._must(*URGENT, *RSYNC, *PACKAGED, *ends(server)))
-        _copy_controller_files(self.lab.directory, self.directory)
+        _copy_controller_files(self.controller, self.directory)
         self.layers = layers
 
     def fits(self, lab: Lab) -> bool:
@@ -70,7 +74,7 @@ class Snapshot:
         # With their BMCs, through which a fence agent could power a server on again.
         self._on_all(Server.unplug)
         self._on_all(self._put_back)
-        _copy_controller_files(self.directory, self.lab.directory)
+        _copy_controller_files(self.directory, self.controller)
         self._on_all(Server.bmc_start)
         for server in self.lab:
             for network in server.cuts():

@@ -8,7 +8,6 @@ from __future__ import annotations
 import abc
 import contextlib
 import json
-import os
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
@@ -16,45 +15,27 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import device
 
 from .lab import Server, wait_until
 
-FAR = "/var/lib/postgresql/far"
-"""The location of the clients' tablespace, which a rebuild must also restore."""
-ARCHIVE = "/var/lib/postgresql/archive"
-
 
 class Stack(abc.ABC):
     """One stack, as the tests need to know it.
 
-    :cvar name: the lab inventory: a value of ``pgha_stack``, or a variant of one.
-    :cvar nodes: the database nodes of that inventory.
-    :cvar virtual: the kinds of VIP.
+    :cvar name: a value of ``pgha_stack``, or a variant of one.
     :cvar service: the service that starts PostgreSQL; without it a node boots without PostgreSQL.
     :cvar deploy_points: the tasks at which a deploy is killed, in order.
     :cvar shared: the VIPs that two nodes may legitimately answer for at the same time.
     :cvar secret_free_commands: commands whose output must contain no secret.
     :cvar places: directories in which no world-readable file may contain a secret.
-    :cvar variables: what the tests deploy in addition to the inventory.
-    :cvar tablespace: SQL that creates a tablespace for the clients.
     :cvar reads_on_standbys: whether a standby answers queries.
     :cvar lease_seconds: how much longer than the others it needs to notice a silent node.
     :cvar reset_command: returns the node ``{0}`` to service after a test and clears its fencing history.
     """
 
     name: ClassVar[str]
-    nodes: ClassVar[tuple[str, ...]] = ("n1", "n2")
-    virtual: ClassVar[tuple[str, ...]]
     service: ClassVar[str]
     deploy_points: ClassVar[tuple[str, ...]]
     secret_free_commands: ClassVar[tuple[str, ...]]
     places: ClassVar[tuple[str, ...]]
     shared: ClassVar[tuple[str, ...]] = ()
-    variables: ClassVar[Mapping[str, Any]] = {
-        "postgresql_tablespace_directories": [FAR],
-        "postgresql_archive_directory": ARCHIVE,
-    }
-    tablespace: ClassVar[tuple[str, ...]] = (
-        f"SELECT $$CREATE TABLESPACE far LOCATION '{FAR}'$$"
-        " WHERE NOT EXISTS (SELECT FROM pg_tablespace WHERE spcname = 'far') \\gexec",
-    )
     reads_on_standbys: ClassVar[bool] = True
     reset_command: ClassVar[str] = ""
     lease_seconds: ClassVar[float] = 0
@@ -92,14 +73,9 @@ class Pacemaker(Stack):
     """Corosync and Pacemaker."""
 
     name = "pacemaker"
-    virtual: ClassVar[tuple[str, ...]] = ("write", "read", "replication")
     service = "pacemaker"
-    # During the package installation, once the first node has data, and while the second is cloned.
-    deploy_points: ClassVar[tuple[str, ...]] = (
-        "host : Install packages",
-        "Configure the cluster",
-        "Copy the primary's data",
-    )
+    # Once the first node has data, and while the second is cloned.
+    deploy_points: ClassVar[tuple[str, ...]] = ("Configure the cluster", "Copy the primary's data")
     secret_free_commands: ClassVar[tuple[str, ...]] = ("ps -eo args", "crm configure show", "cibadmin -Q")
     places: ClassVar[tuple[str, ...]] = ("/etc/pgha", "/etc/corosync", "/etc/postgresql")
     reset_command = (
@@ -144,33 +120,12 @@ class Pacemaker(Stack):
         return "failed" in asker.ssh(f"stonith_admin --history {target.name} --verbose").stdout
 
 
-class Watchdog(Pacemaker):
-    """The pacemaker stack on nodes with their own kernel, and so with a watchdog."""
-
-    name = "watchdog"
-    variables: ClassVar[Mapping[str, Any]] = {}
-    tablespace = ()
-
-
-class Proxy(Pacemaker):
-    """The pacemaker stack with three nodes on a single network, behind two proxy hosts."""
-
-    name = "proxy"
-    nodes = ("n1", "n2", "n3")
-    virtual = ("write",)
-    variables: ClassVar[Mapping[str, Any]] = {}
-    tablespace = ()
-
-
 class Drbd(Pacemaker):
     """PostgreSQL on a DRBD device that Pacemaker promotes."""
 
     name = "drbd"
-    virtual = ("write",)
-    deploy_points = ("Install PostgreSQL", "Create the file system, unless it exists", "Configure the cluster")
+    deploy_points = ("Create the file system, unless it exists", "Configure the cluster")
     places: ClassVar[tuple[str, ...]] = ("/etc/pgha", "/etc/corosync", "/etc/postgresql", "/etc/drbd.d")
-    variables: ClassVar[Mapping[str, Any]] = {}
-    tablespace = ()
     reads_on_standbys = False
 
     def state_command(self, sql: str, peer: str) -> str:
@@ -185,12 +140,6 @@ class Drbd(Pacemaker):
     def show(self, server: Server) -> str:
         """Return the output of crm_mon and DRBD's state."""
         return server.ssh("crm_mon -1rfA; cat /proc/drbd", timeout=30).stdout
-
-
-class Nfs(Drbd):
-    """An NFS server in place of PostgreSQL."""
-
-    name = "nfs"
 
 
 class Shared(Drbd):
@@ -226,10 +175,8 @@ class Agents(Stack):
     # Either node may serve reads. Two partitioned nodes cannot agree on which, and with VRRP the preferred one takes a
     # VIP before the other has heard of it.
     shared = ("read",)
-    virtual = ("write", "read")
     service = "pgha-agent"
-    # During the package installation, and while the second node is cloned.
-    deploy_points = ("host : Install packages", "Copy the primary's data")
+    deploy_points = ("Copy the primary's data",)
     secret_free_commands: ClassVar[tuple[str, ...]] = (
         "ps -eo args",
         "pgha-agent status --json",
@@ -294,31 +241,12 @@ class Vote(Agents):
     name = "vote"
 
 
-class Routed(Vote):
-    """The vote stack without VIPs, with each node in a routed subnet of its own."""
-
-    name = "routed"
-    virtual = ()
-    variables: ClassVar[Mapping[str, Any]] = {"pgha_client_networks": "{{ pgha_networks.public }}"}
-    tablespace = ()
-
-
-class Cloud(Vote):
-    """The vote stack with etcd, on one network and without fence devices or VIPs."""
-
-    name = "cloud"
-    virtual = ()
-    variables: ClassVar[Mapping[str, Any]] = {}
-    tablespace = ()
-
-
 class Patroni(Stack):
     """Patroni on ZooKeeper, without VIPs."""
 
     name = "patroni"
-    virtual = ()
     service = "patroni"
-    deploy_points = ("Install PostgreSQL", "Copy the primary's data")
+    deploy_points = ("Copy the primary's data",)
     secret_free_commands = ("ps -eo args", "cat /etc/patroni/config.yml", "journalctl --no-pager -o cat -u patroni")
     places = ("/etc/pgha", "/etc/patroni", "/etc/postgresql", "/var/lib/pgha")
     lease_seconds = 40
@@ -347,20 +275,7 @@ class Patroni(Stack):
 
 
 NOTHING = "nothing"
-ALL = (
-    Pacemaker(),
-    Watchdog(),
-    Proxy(),
-    Keepalived(),
-    Vote(),
-    Routed(),
-    Cloud(),
-    Drbd(),
-    Nfs(),
-    Shared(),
-    San(),
-    Patroni(),
-)
+ALL = (Pacemaker(), Keepalived(), Vote(), Drbd(), Shared(), San(), Patroni())
 STACKS: Mapping[str, Stack] = {stack.name: stack for stack in ALL}
 
 
@@ -387,9 +302,3 @@ def unsettled(statuses: Mapping[str, Mapping[str, Any]], primary: str) -> str:
     if len(terms) != 1:
         wrong["terms"] = sorted(terms, key=str)
     return f"the agents have not settled: {wrong}" if wrong else ""
-
-
-def chosen_stack(environment: Mapping[str, str] | None = None) -> Stack:
-    """Return the stack that the environment selects, as the Molecule scenarios do."""
-    environment = os.environ if environment is None else environment
-    return STACKS[environment.get("PGHA_STACK") or "pacemaker"]

@@ -47,10 +47,12 @@ def between(first: str, second: str, round_trip: float = ROUND_TRIP_SECONDS) -> 
             _must(f"ip link set {device} txqueuelen 10000 up")
             _must(f"ip route add default dev {device} table {table}")
             rules = [f"ip rule {{}} iif {device} lookup main priority 100"]
+            # This machine's own replies would come back from the device with a local source, and be dropped.
+            rules.append(f"ip rule {{}} iif lo from {first}.0.0/16 lookup main priority 100")
             for source, target in ((first, second), (second, first)):
                 rules.append(f"ip rule {{}} from {source}.0.0/16 to {target}.0.0/16 lookup {table} priority 101")
                 networks = f"-s {source}.0.0/16 -d {target}.0.0/16"
-                rules.append(f"iptables -t raw {{}} PREROUTING {networks} -j NOTRACK")
+                rules += [f"iptables -t raw {{}} {chain} {networks} -j NOTRACK" for chain in ("PREROUTING", "OUTPUT")]
                 rules.append(f"iptables {{}} FORWARD {networks} -j ACCEPT")
             for rule in rules:
                 verbs = ("add", "del") if rule.startswith("ip ") else ("-I", "-D")

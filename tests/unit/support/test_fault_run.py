@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.tests.support.clients.traffic import Endpo
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultRun, Measurement
 from ansible_collections.pgha.cluster.tests.support.fakes.labs import server
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 WRITE, READ = "10.78.0.100", "10.78.0.101"
@@ -35,7 +36,7 @@ def run(tmp_path: Path) -> FaultRun:
     """A run on two nodes, without any samples yet."""
     servers = {name: Server(tmp_path, server(name, 11 + number)) for number, name in enumerate(("n1", "n2"))}
     place = Endpoints({name: one.addresses for name, one in servers.items()}, WRITE, READ, "", "secret")
-    cluster = Cluster("paper", "10.78", "bookworm", tmp_path)
+    cluster = Cluster(Example("pacemaker", prefix="10.78"), tmp_path)
     traffic = Traffic(place, tmp_path / "traffic", "paper")
     return FaultRun(cluster, traffic, servers["n1"], servers["n2"], Measurement("paper", "n1"))
 

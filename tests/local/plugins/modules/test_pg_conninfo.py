@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file for a standby's next start. On a running standby: molecule/tests/settings/test_tolerance.py."""
+"""The file for a standby's next start. On a running standby: tests/servers/settings/test_tolerance.py."""
 
 from __future__ import annotations
 

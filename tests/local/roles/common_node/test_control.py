@@ -9,7 +9,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.control import why
 from ansible_collections.pgha.cluster.plugins.module_utils.control.channel import Settings
 from ansible_collections.pgha.cluster.tests.support.local.rendering import show_templates, shown
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXIES, Example, ExampleCluster
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.servers.provision import fill_in_secrets
 
 TEMPLATES = [PROJECT / "roles/common_node/templates" / name for name in ("control.json.j2", "pgha-control.socket.j2")]
 SECRETS = {name: name for name in ("corosync_key", "agent_key", "rewind_password", "proxy_password")}
@@ -20,8 +22,8 @@ POSTGRESQL = {f"postgresql_{name}": "1" for name in ("data_directory", "bin_dire
     ("name", "additions", "drbd"), [("vote", (PROXIES,), None), ("drbd", (), "pgha"), ("patroni", (), None)]
 )
 def test_the_settings_of_an_example(name, additions, drbd, tmp_path):
-    cluster = ExampleCluster(Example(name, "unused", "10.199", additions=additions), tmp_path)
-    cluster.fill_in_secrets("secret")
+    cluster = Cluster(Example(name, "unused", "10.199", additions=additions), tmp_path)
+    fill_in_secrets(cluster, "secret")
     play = {"hosts": "pgha_database[0]", "gather_facts": False, "vars": POSTGRESQL}
     play["vars_files"] = [str(PROJECT / "playbooks/vars/cluster.yml")]
     play["tasks"] = [

@@ -1,6 +1,0 @@
----
-# SPDX-License-Identifier: GPL-3.0-or-later
-- name: Create the lab again
-  ansible.builtin.import_playbook: pgha.cluster.lab
-  vars:
-    lab_state: present

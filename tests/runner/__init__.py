@@ -1,4 +1,0 @@
-# Copyright: (c) 2026, pgha.cluster contributors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""The runner behind `make test`, `make test-changed` and `make test-all`."""

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""example_vote with backups goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.setups import OLD_PACKAGES
+
+pytestmark = pytest.mark.on("major_upgrade")
+SLOW_STOP = """
+[Service]
+ExecStop=
+ExecStop=-/usr/bin/timeout 3 sh -c 'until [ -s /var/lib/postgresql/15/main/postmaster.pid ]; do sleep 0.02; done'
+ExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast 15-main stop
+"""
+"""systemd runs the stop command after PostgreSQL has exited. On a busy node it may find pg_upgrade's server."""
+STALE = """
+CREATE TABLE public.spellings AS SELECT g::text AS word FROM generate_series(1, 1000) AS g;
+CREATE UNIQUE INDEX spellings_once ON public.spellings ((normalize(word)));
+CREATE INDEX spellings_search ON public.spellings ((normalize(word, NFKC)))
+"""
+"""Each release has newer Unicode tables. The first index is rebuilt during the pause, and the second at the end."""
+INVALID = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
+
+
+def test_deploy(cluster, application):
+    for server in cluster.servers():
+        server.must(OLD_PACKAGES, timeout=300)
+    cluster.declare("version", {"postgresql_version": 15})
+    cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
+    must_deploy_and_start(application)
+
+
+def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, application):
+    cluster.declare("version", {"postgresql_version": 17})
+    assert "subscription_reset" in cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name).errors
+    cluster.playbooks.variables["pgha_accept"] = "subscription_reset"
+    standby = cluster.other(cluster.primary())
+    application.ask("ALTER SYSTEM SET vacuum_defer_cleanup_age = 0", standby)
+    refused = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
+    application.ask("ALTER SYSTEM RESET vacuum_defer_cleanup_age", standby)
+    assert "vacuum_defer_cleanup_age" in refused.errors, refused.output[-3000:]
+    assert application.ask("SHOW server_version_num").startswith("15")
+
+
+def test_an_interrupted_upgrade_is_rolled_back_behind_pgbouncer(cluster, application):
+    with application.step("rollback") as run:
+        assert cluster.playbooks.interrupted("upgrade", "Require every node", pgha_confirm=cluster.cluster_name)
+        result = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
+        assert "The upgrade was rolled back" in result.errors, result.output[-3000:]
+        run.primary_is(run.primary)
+    assert application.ask("SHOW server_version_num").startswith("15")
+
+
+def test_upgrade(cluster, application):
+    drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
+    assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0
+    application.ask(STALE)
+    with application.step("upgrade") as run, steps.without_pooled_errors(application, run.standby):
+        output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
+        run.primary_is(run.primary)
+    assert application.ask("SHOW server_version_num").startswith("17")
+    assert application.ask("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'") == "t"
+    assert (
+        "public.spellings_once in" in output and "public.spellings_search in" in output and "NOT REBUILT" not in output
+    )
+    for node in (run.primary, run.standby):
+        wait_until(lambda node=node: application.ask(INVALID, node) == "0", 60, "every index is valid")
+    application.ask("DROP TABLE public.spellings")
+    assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
+    for server in cluster.servers():
+        assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]
+    del cluster.playbooks.variables["pgha_accept"]
+    application.must_answer_as_before()
+
+
+def test_the_subscription_is_copied_again_as_the_guide_says(application):
+    application.ask_legacy(
+        "TRUNCATE rates; ALTER SUBSCRIPTION rates ENABLE; ALTER SUBSCRIPTION rates REFRESH PUBLICATION"
+    )
+    application.office.must_deliver(application.ask_legacy)
+
+
+def test_power_cut(application):
+    steps.must_survive_power_cut(application)
+
+
+def test_verify_backup(application):
+    steps.must_not_interrupt(application, "verify_backup")
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.must_be_intact()

@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Three busy pacemaker nodes that 0.3.0 has deployed take this tree without a restart."""
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support.operations import steps, upgrades
+
+RUNNING = "systemctl list-units --plain --no-legend --type=service --state=running 'pgha-*' | cut -d. -f1"
+
+
+pytestmark = pytest.mark.on("pacemaker_from_0_3_0")
+
+
+def test_the_release_deploys(application, example):
+    upgrades.must_deploy_the_release(application, example, "status")
+
+
+def test_the_upgrade_restarts_nothing_and_leaves_three_services(application, example):
+    upgrades.must_upgrade(application, example)
+    for server in application.cluster.servers():
+        assert server.must(RUNNING).split() == ["pgha-guard", "pgha-health", "pgha-observer"]
+
+
+def test_switchover(application):
+    steps.must_switch_over_from_a_node(application)
+
+
+def test_crash(application):
+    steps.must_survive_crash(application)
+
+
+def test_power_cut(application):
+    steps.must_survive_power_cut(application)
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.must_be_intact()
