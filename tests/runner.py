@@ -62,10 +62,13 @@ class Outcome:
 
 
 def job_of(name: str, *, whole: bool = True) -> Job:
-    """Return the job of the checks, of Molecule or of a set-up."""
+    """Return the job of the checks, of Molecule or of a set-up.
+
+    :param whole: with the slow checks, or the long steps.
+    """
     if name == CHECKS:
         # With -k, so that one run shows every failure.
-        return Job(name, ["nice", "-n", "10", "make", "-k", "check"], "results/**/*.xml")
+        return Job(name, ["nice", "-n", "10", "make", "-k", "check", *(["check-slow"] if whole else [])], "results/**/*.xml")
     if name == MOLECULE:
         return Job(name, ["molecule", "test", "--all"], f"{name}.xml")
     selection = f"setup(name='{name}')" if whole else f"setup(name='{name}') and not long"
@@ -153,7 +156,7 @@ def _git(*arguments: str) -> str:
 def default_jobs(rotating: str) -> list[Job]:
     """Return the jobs of `make test`. The longest go first, so that both lanes end together."""
     short = [job_of(name, whole=False) for name in EVERY_RUN if name != rotating]
-    return [job_of(CHECKS), job_of(rotating), *short]
+    return [job_of(CHECKS, whole=False), job_of(rotating), *short]
 
 
 def main() -> int:
