@@ -136,12 +136,18 @@ def test_a_rejected_client_is_rejected_after_a_reload(proxies):
         assert proxies.admits(port)
 
 
-def test_a_cluster_in_transaction_mode_keeps_it_and_returns_no_result_of_another_client(proxies):
+@pytest.fixture(scope="module", name="warning")
+def in_transaction_mode(proxies):
+    """Deploy over a PgBouncer in transaction mode, for the rest of this file, and return the deploy's warning."""
     ini = proxies.directory / "pgha-pgbouncer/pgbouncer.ini"
     ini.write_text("[pgbouncer]\npool_mode = transaction\n")
     warning = proxies.render()["warning"]
     assert "pool_mode = transaction" in ini.read_text()
     proxies.start("pgbouncer")
+    return warning
+
+
+def test_a_cluster_in_transaction_mode_keeps_it_and_returns_no_result_of_another_client(proxies, warning):
     with proxies.connect(PORTS["pgbouncer"]) as first, proxies.connect(PORTS["pgbouncer"]) as second:
         # Each prepares its statement under the same name, in a server session of its own.
         for session, owner in ((first, "first"), (second, "second")):
@@ -156,6 +162,7 @@ def test_a_cluster_in_transaction_mode_keeps_it_and_returns_no_result_of_another
             assert first.execute("SELECT 'first'", prepare=True).fetchone() == ("first",)
 
 
+@pytest.mark.usefixtures("warning")
 def test_the_settings_of_the_manual_avoid_prepared_statements(proxies):
     rows = re.findall(
         r"(?m)^\| (psycopg|asyncpg|JDBC)[ 3]*\| `(.*?)`", (PROJECT / "docs/guides/drivers.md").read_text()
@@ -170,7 +177,6 @@ def test_the_settings_of_the_manual_avoid_prepared_statements(proxies):
                 assert await connection.fetchval("SELECT $1::int", value) == value
         await connection.close()
 
-    assert "pool_mode = transaction" in (proxies.directory / "pgha-pgbouncer/pgbouncer.ini").read_text()
     asyncio.run(with_asyncpg())
     with proxies.connect(PORTS["pgbouncer"], autocommit=True, **settings["psycopg"]) as session:
         assert [session.execute("SELECT %s::int", [7]).fetchone() for _round in range(drivers.ROUNDS)][-1] == (7,)
