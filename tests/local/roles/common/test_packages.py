@@ -18,6 +18,7 @@ COMMON = {
 PGDG = {"postgresql_packages_from": "pgdg", "pgha_haproxy": True, "pgha_pgbouncer": True}
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("stack", "variables", "included", "excluded"),
     [

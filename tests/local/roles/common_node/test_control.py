@@ -18,6 +18,7 @@ SECRETS = {name: name for name in ("corosync_key", "agent_key", "rewind_password
 POSTGRESQL = {f"postgresql_{name}": "1" for name in ("data_directory", "bin_directory", "port", "password_file")}
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("name", "additions", "drbd"), [("vote", (PROXIES,), None), ("drbd", (), "pgha"), ("patroni", (), None)]
 )

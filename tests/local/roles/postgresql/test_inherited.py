@@ -20,6 +20,7 @@ SHOWN = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.geteuid() != 0, reason="the files belong to postgres")
 def test_a_clone_and_a_later_node_answer_like_the_adopted_server(tmp_path):
     hosts = {name: {"postgresql_config_directory": str(tmp_path / name)} for name in ("n3", "n2", "n1")}

@@ -120,6 +120,7 @@ def supersede(node):
     node.store.update(lambda record: replace(record, config=replace(record.config, term=2000, primary="n2", start=1)))
 
 
+@pytest.mark.slow
 def test_it_passes_ocf_tester(node):
     options = [word for name, value in node.parameters.items() for word in ("-o", f"{name}={value}")]
     with node.guard():

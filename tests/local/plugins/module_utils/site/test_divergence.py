@@ -73,7 +73,7 @@ def test_both_sites_show_what_each_has_and_the_old_ones_data_is_moved_aside():
         assert rows_moved_aside(a) == 30
 
 
-@pytest.mark.slow_variants
+@pytest.mark.slow
 @pytest.mark.parametrize("commits", [3, 0], ids=["other switch point", "same history file"])
 def test_the_old_site_can_be_kept(commits):
     with diverged(commits) as (a, b):
@@ -91,6 +91,7 @@ def test_the_old_site_can_be_kept(commits):
         assert rows_moved_aside(b) == 10
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("fault", ["hangs", "fails"])
 def test_a_superseded_primary_stops_although_its_state_cannot_be_stored(fault):
     with local_sites() as (a, b):
@@ -109,6 +110,7 @@ def test_a_superseded_primary_stops_although_its_state_cannot_be_stored(fault):
             assert a.phase is Phase.MANAGED
 
 
+@pytest.mark.slow
 def test_a_peer_that_is_off_is_superseded_when_it_returns():
     with diverged(3) as (a, b):
         with pytest.raises(PghaError, match="not down"):
@@ -142,6 +144,7 @@ def ahead_of_a_failover(statement, delay=0):
             yield a, b
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("delay", [0, 3600])
 def test_a_follower_keeps_commits_that_the_source_has_lost(delay):
     with ahead_of_a_failover(INSERT, delay) as (a, b):
@@ -154,6 +157,7 @@ def test_a_follower_keeps_commits_that_the_source_has_lost(delay):
         assert rows_moved_aside(b) == 10
 
 
+@pytest.mark.slow
 def test_a_follower_rewinds_wal_without_a_commit():
     with ahead_of_a_failover(f"BEGIN; {INSERT}; ROLLBACK") as (a, b):
         wait_until(b.config.file("rewind-requested").exists, 30, "it starts a rewind")

@@ -58,7 +58,7 @@ def test_wal_keeps_arriving_behind_an_apply_delay(planned):
             assert not receiver.Receiver(b.config).runs()
 
 
-@pytest.mark.slow_variants
+@pytest.mark.slow
 @pytest.mark.parametrize("delay", [0, 3600])
 def test_it_follows_and_is_promoted_after_the_source_has_raised_a_limit(delay):
     with local_sites(**FOREIGN) as (a, b):
@@ -76,6 +76,7 @@ def test_it_follows_and_is_promoted_after_the_source_has_raised_a_limit(delay):
         assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "30|f"
 
 
+@pytest.mark.slow
 def test_a_bad_state_file_is_rebuilt_from_the_data_directory():
     damaged = ("", "[]", '{"phase": "new"}', '{"phase": "managed", "term": "1"}')
     with local_sites() as (a, b):
@@ -95,6 +96,7 @@ def test_a_bad_state_file_is_rebuilt_from_the_data_directory():
             (b.server.data / "standby.signal").unlink(missing_ok=True)
 
 
+@pytest.mark.slow
 def test_the_service_survives_damage_to_the_state_file_whenever_it_releases_the_lock(monkeypatch):
     exclusive = SiteConfig.exclusive
 

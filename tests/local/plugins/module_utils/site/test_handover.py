@@ -80,6 +80,7 @@ def test_wal_that_has_not_arrived_blocks_the_promotion(ours, monkeypatch):
         assert b.phase is Phase.FOLLOWING
 
 
+@pytest.mark.slow
 def test_the_source_may_stop_before_it_has_answered_the_request(ours, monkeypatch):
     def slow(login):
         link = survey.link_to(login)
@@ -96,6 +97,7 @@ def test_the_source_may_stop_before_it_has_answered_the_request(ours, monkeypatc
     assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
 
 
+@pytest.mark.slow
 def test_a_released_source_can_be_promoted_again(ours, monkeypatch):
     a, b = ours
     with a.service(), b.service():
@@ -110,6 +112,7 @@ def test_a_released_source_can_be_promoted_again(ours, monkeypatch):
         b.must_have(10)
 
 
+@pytest.mark.slow
 def test_a_source_that_crashes_during_its_release_sends_the_rest_as_a_standby(monkeypatch):
     with local_sites() as (a, b):
 
@@ -150,6 +153,7 @@ def test_a_lost_source_is_stopped_when_it_returns_and_rewound():
         assert list(a.server.directory.glob("primary.pgha-diverged-*/0*")) and b.phase is Phase.PROMOTED
 
 
+@pytest.mark.slow
 def test_a_promotion_that_no_playbook_waits_for_is_abandoned(ours):
     a, b = ours
     with a.service(), b.service():
@@ -177,6 +181,7 @@ def test_a_source_is_refused_before_anything_is_copied(statement, why):
         assert not b.server.data.exists() and a.server.sql("SELECT count(*) FROM pg_replication_slots") == "0"
 
 
+@pytest.mark.slow
 def test_a_database_that_the_role_cannot_read_is_checked_on_the_copy(foreign):
     a, b = foreign
     with b.service():
@@ -201,6 +206,7 @@ def test_a_source_that_archives_into_this_clusters_stanza_is_refused(monkeypatch
             b.copy()
 
 
+@pytest.mark.slow
 def test_a_slot_is_given_up_when_nothing_limits_it_and_a_manual_promotion_is_stopped(foreign):
     a, b = foreign
     with b.service():
@@ -246,6 +252,7 @@ def test_a_node_without_a_current_state_is_not_ready_to_hand_over(monkeypatch):
     assert not daemon.is_ready()
 
 
+@pytest.mark.slow
 def test_a_repository_is_followed_and_only_read():
     with with_repository() as (a, b, pgbackrest):
         directory = a.server.directory

@@ -109,6 +109,7 @@ def test_a_copy_that_has_outlasted_the_sources_wal_is_cloned():
         must_be_undone(a, b, 10)
 
 
+@pytest.mark.slow
 def test_a_drill_that_was_interrupted_or_cannot_commit_has_failed_and_is_undone(monkeypatch):
     with local_sites() as (a, b), a.service(), b.service():
         a.server.sql("CREATE SCHEMA pgha_site_drill")
@@ -124,7 +125,7 @@ def test_a_drill_that_was_interrupted_or_cannot_commit_has_failed_and_is_undone(
         must_be_undone(a, b, 20)
 
 
-@pytest.mark.slow_variants
+@pytest.mark.slow
 @pytest.mark.parametrize("wal_disk", [False, True])
 def test_a_repository_is_only_read(wal_disk):
     with with_repository() as (a, b, pgbackrest):

@@ -52,6 +52,7 @@ def test_a_watched_shutdown_is_proof_and_a_crash_is_not(archives):
         assert b.server.sql(ROWS) == "10|f"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay", [0, 3600])
 def test_an_earlier_shutdown_is_no_proof_but_the_control_data_is(delay):
     with foreign_on_tcp() as (a, b, listen):
@@ -88,6 +89,7 @@ def test_an_earlier_shutdown_is_no_proof_but_the_control_data_is(delay):
             assert b.server.sql(ROWS) == "20|f"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("refused", ["replication", "all,replication"])
 def test_a_restart_during_the_watch_voids_it(refused):
     with foreign_on_tcp() as (a, b, listen), b.service():
@@ -126,6 +128,7 @@ def test_a_source_without_a_free_connection_is_alive_and_so_is_one_that_streams(
             assert b.must_publish("streaming") and b.phase is Phase.FOLLOWING
 
 
+@pytest.mark.slow
 def test_a_surviving_standby_is_a_sign_of_life_while_it_streams_and_no_obstacle_afterwards(monkeypatch):
     with local_sites(**FOREIGN) as (a, b):
         with b.service():

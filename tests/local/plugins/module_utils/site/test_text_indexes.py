@@ -82,6 +82,7 @@ def test_a_copy_with_a_misordered_index_is_promoted_only_if_that_is_accepted(sit
     assert b.server.sql("REINDEX INDEX public.by_word", FOUND) == "2000"
 
 
+@pytest.mark.slow
 def test_entries_that_were_misplaced_after_the_scan_are_found_after_the_promotion(sites):
     a, b = sites
     a.server.sql(f"{WORDS} WITH NO DATA", INDEX, RELABEL)
@@ -112,6 +113,7 @@ def test_keeping_this_site_does_not_skip_the_check(running):
         assert "REINDEX" in "".join(b.promotion().run([KEEP_THIS_SITE, *ACCEPTED]))
 
 
+@pytest.mark.slow
 def test_a_scan_counts_only_for_its_data_and_for_what_it_can_check(sites):
     a, b = sites
     a.server.sql(RELABEL)
@@ -134,6 +136,7 @@ def test_a_scan_counts_only_for_its_data_and_for_what_it_can_check(sites):
     assert "reload the partitions of public.ranged" in "".join(text_indexes.before_promotion(b.config, []))
 
 
+@pytest.mark.slow
 def test_a_copy_that_is_older_than_the_check_takes_a_deploy_but_no_promotion(sites):
     a, b = sites
     b.copy()
@@ -159,6 +162,7 @@ def test_a_source_that_sorts_differently_is_refused_whatever_version_it_records(
     assert "REINDEX INDEX public.by_word" in "".join(b.promotion().run(DISASTER))
 
 
+@pytest.mark.slow
 def test_databases_that_the_role_cannot_read_and_icu(sites):
     a, b = sites
     a.server.sql(
