@@ -109,7 +109,7 @@ TIMED_unit = WORKERS=0
 
 .PHONY: quick
 quick: venv programs ## Lint, types and unit tests for what changed (BASE=commit; default: uncommitted changes, or else the last commit)
-	@$(call timed,quick) PYTHONPATH=$(COLLECTIONS) python tools/quick.py $(BASE)
+	@$(call timed,quick) python tools/quick.py $(BASE)
 
 # The real programs that unit tests run. Before anything runs in parallel, because apt takes a lock.
 .PHONY: programs

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import argparse
 import ast
-import os
 import re
 import shutil
 import subprocess
@@ -21,8 +20,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
-
-from ansible_collections.pgha.cluster.tests.runner.changes import changed_paths
 
 ROOT = Path(__file__).resolve().parents[1]
 PACKAGE = "ansible_collections.pgha.cluster."
@@ -41,6 +38,34 @@ class Step:
 
     name: str
     argv: Sequence[str]
+
+
+def changed_paths(base: str | None) -> list[str]:
+    """Return the paths that differ from the commit ``base``, sorted and relative to the project's root.
+
+    Uncommitted, untracked and deleted files count, and a renamed file counts under both names. If ``base`` is on
+    another branch, the comparison starts at the common ancestor.
+
+    :param base: None means the uncommitted changes, or else the last commit.
+    :raises ValueError: git refused, as it does for an unknown commit.
+    """
+    found = _diff("HEAD") | _git("ls-files", "-z", "--others", "--exclude-standard")
+    if base is not None:
+        found |= _diff(f"{base}...HEAD")
+    elif not found:
+        found = _git("show", "-z", "--name-only", "--no-renames", "--first-parent", "--format=", "HEAD")
+    return sorted(found)
+
+
+def _diff(revisions: str) -> set[str]:
+    return _git("diff", "-z", "--name-only", "--no-renames", "--end-of-options", revisions, "--")
+
+
+def _git(*arguments: str) -> set[str]:
+    done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise ValueError(f"git {' '.join(arguments)}: {done.stderr.strip()}")
+    return set(done.stdout.split("\0")) - {""}
 
 
 def dotted(path: str) -> str:
@@ -155,8 +180,6 @@ def run(step: Step) -> bool:
     done = subprocess.run(
         step.argv,
         cwd=ROOT,
-        # Only this program needs it. With it, a test could pass here and fail in `make check`.
-        env={name: value for name, value in os.environ.items() if name != "PYTHONPATH"},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -104,3 +105,35 @@ def test_every_step_runs_and_only_a_failed_one_shows_its_output(capsys: pytest.C
 def test_an_unknown_commit_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
     assert quick.main(["no-such-commit"]) == 2
     assert "no-such-commit" in capsys.readouterr().err
+
+
+@pytest.fixture
+def git(tmp_path, monkeypatch):
+    """A repository with the commits `first` (a, b) and HEAD (c)."""
+    monkeypatch.setattr(quick, "ROOT", tmp_path)
+
+    def run(*arguments):
+        identity = ["-c", "user.name=test", "-c", "user.email=test@example.org"]
+        subprocess.run(["git", *identity, *arguments], cwd=tmp_path, check=True, capture_output=True)
+
+    run("init")
+    for names in ("a", "b"), ("c",):
+        for name in names:
+            (tmp_path / name).write_text(name)
+        run("add", *names)
+        run("commit", "-m", "Add")
+    run("tag", "first", "HEAD^")
+    return run
+
+
+def test_clean_tree_without_a_base_gives_the_last_commit(git):
+    assert quick.changed_paths(None) == ["c"]
+    assert quick.changed_paths("HEAD") == []
+
+
+def test_uncommitted_untracked_and_renamed_files_count(git, tmp_path):
+    (tmp_path / "a").write_text("changed")
+    (tmp_path / "new file").touch()
+    git("mv", "b", "d")
+    assert quick.changed_paths(None) == ["a", "b", "d", "new file"]
+    assert quick.changed_paths("first") == ["a", "b", "c", "d", "new file"]
