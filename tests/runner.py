@@ -68,7 +68,9 @@ def job_of(name: str, *, whole: bool = True) -> Job:
     """
     if name == CHECKS:
         # With -k, so that one run shows every failure.
-        return Job(name, ["nice", "-n", "10", "make", "-k", "check", *(["check-slow"] if whole else [])], "results/**/*.xml")
+        return Job(
+            name, ["nice", "-n", "10", "make", "-k", "check", *(["check-slow"] if whole else [])], "results/**/*.xml"
+        )
     if name == MOLECULE:
         return Job(name, ["molecule", "test", "--all"], f"{name}.xml")
     selection = f"setup(name='{name}')" if whole else f"setup(name='{name}') and not long"

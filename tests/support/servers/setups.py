@@ -9,12 +9,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..operations import releases
-from .examples import BACKUPS, COMPANY_NAMES, PROXIES, PROXY_PAIR, THIRD_NODE, Example
+from .examples import BACKUPS, COMPANY_NAMES, NETWORKS, PROXIES, PROXY_PAIR, THIRD_NODE, Example
 from .wan import ROUND_TRIP_SECONDS
 
 FAR, ARCHIVE = "/var/lib/postgresql/far", "/var/lib/postgresql/archive"
 """The directories of a tablespace and of a WAL archive, which a rebuild must also restore."""
 WEBHOOK_PORT, HOOK_LOG = 8099, "/var/tmp/pgha-events"
+SUBNETS = {name: f"{{prefix}}.{number}.0/24" for number, name in enumerate(NETWORKS)}
 NEARBY_SECONDS = 0.002
 """The round trip between two clusters in one place."""
 
@@ -49,7 +50,7 @@ class Setup:
 
 
 def _host(group: str, name: str, number: int, *networks: str) -> str:
-    addresses = ", ".join(f"{network}: {{prefix}}.{THIRD_OCTET[network]}.{number}" for network in networks)
+    addresses = ", ".join(f"{network}: {{prefix}}.{NETWORKS.index(network)}.{number}" for network in networks)
     return f"{group}: {{hosts: {{{name}: {{ansible_host: {{prefix}}.2.{number}, pgha_addresses: {{{addresses}}}}}}}}}"
 
 
@@ -62,8 +63,6 @@ def _disks(megabytes: int, more: str = "") -> str:
     return _nodes(f"lab_disks: [{{name: data, megabytes: {megabytes}, {more}}}]")
 
 
-THIRD_OCTET = {"public": 0, "replication": 1, "management": 2}
-NETWORKS = {name: f"{{prefix}}.{number}.0/24" for name, number in THIRD_OCTET.items()}
 REPOSITORY_HOST = "all: {vars: {pgha_backup: {repository: host, encrypt: true}}}\n" + _host(
     "pgha_backup", "backup1", 31, "public", "management"
 )
@@ -95,7 +94,7 @@ _ROUTED = (
         for host, (zone, number) in _ZONES.items()
     ),
 )
-_SUBNETS = {f"zone{zone}": f"{{prefix}}.{zone}.0/24" for zone in (10, 20, 30)}
+_ZONE_SUBNETS = {f"zone{zone}": f"{{prefix}}.{zone}.0/24" for zone in (10, 20, 30)}
 _ON_ONE_NETWORK = """
 all:
   vars:
@@ -113,7 +112,7 @@ pgha_backup:
 """
 
 # The observers must reach a node over any remaining network.
-_OBSERVED = {"pgha_client_networks": list(NETWORKS.values()), "pgha_memory": "1GB"}
+_OBSERVED = {"pgha_client_networks": list(SUBNETS.values()), "pgha_memory": "1GB"}
 _TABLESPACE = {**_OBSERVED, "pgha_firewall": True, "postgresql_tablespace_directories": [FAR]}
 _STREAMING = {**_TABLESPACE, "postgresql_archive_directory": ARCHIVE}
 # These tests recover with the playbooks.
@@ -201,7 +200,7 @@ _OTHERS = {
     "keepalived_faults": Setup(Example("keepalived", variables=_MANUAL, bare=True), prepare=HARDENED),
     "vote_faults": Setup(Example("vote", variables=_MANUAL)),
     "patroni_faults": Setup(
-        Example("patroni", additions=_PATRONI_NETWORKS, variables={**_STREAMING, "pgha_networks": NETWORKS})
+        Example("patroni", additions=_PATRONI_NETWORKS, variables={**_STREAMING, "pgha_networks": SUBNETS})
     ),
     "drbd_faults": Setup(_drbd(), prepare=HARDENED),
     "drbd_changes": Setup(_drbd(), prepare=HARDENED),
@@ -239,12 +238,12 @@ _OTHERS = {
             additions=_ROUTED,
             variables={
                 **_PROXIED,
-                "pgha_networks": {"public": list(_SUBNETS.values())},
-                "pgha_client_networks": list(_SUBNETS.values()),
+                "pgha_networks": {"public": list(_ZONE_SUBNETS.values())},
+                "pgha_client_networks": list(_ZONE_SUBNETS.values()),
                 "pgha_virtual_addresses": {},
                 "pgha_ping_targets": [],
                 "lab_routed": True,
-                "lab_subnets": {**_SUBNETS, "management": NETWORKS["management"]},
+                "lab_subnets": {**_ZONE_SUBNETS, "management": SUBNETS["management"]},
             },
         )
     ),
