@@ -126,7 +126,7 @@ lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the un
 	cd plugins && lint-imports --no-cache --no-logo ../pyproject.toml
 	yamllint --strict .
 	$(SHELLCHECK) $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
-	python tools/ansible_lint.py --offline --profile production --strict
+	ansible-lint --offline --profile production --strict
 
 .PHONY: types
 types: venv ## mypy, strict, on the source

@@ -155,7 +155,7 @@ def steps(changed: Sequence[str], root: Path) -> Iterator[Step]:
     yaml = [path for path in present if path.endswith((".yml", ".yaml"))]
     yield Step("unit", ["pytest", "-q", "--numprocesses=2", "--dist=loadfile", *unit_tests(changed, Sources(root))])
     if ansible := [path for path in yaml if path.startswith(("playbooks/", "roles/", "molecule/", "meta/"))]:
-        yield Step("ansible-lint", [sys.executable, "tools/ansible_lint.py", "--strict", *ansible])
+        yield Step("ansible-lint", ["ansible-lint", "--offline", "--profile", "production", "--strict", *ansible])
     if any(path.startswith(TYPED) for path in python):
         yield Step("types", ["make", "--silent", "--old-file=venv", "types"])
     if any(path.startswith("plugins/module_utils/") for path in python):

@@ -120,7 +120,7 @@ _MANUAL = {**_STREAMING, "pgha_rejoin": "manual"}
 _HOOKS = {"command": f"tee -a {HOOK_LOG}", "webhook": f"http://{{prefix}}.2.1:{WEBHOOK_PORT}/pgha"}
 _UNATTENDED = {**_STREAMING, "pgha_hooks": {**_HOOKS, "mail": "root@localhost"}}
 _SHARED = {**_OBSERVED, "pgha_storage": "shared"}
-_WATCHDOG = {**_OBSERVED, "pgha_watchdog": {"module": "softdog", "device": "/dev/watchdog1"}}
+_WATCHDOG: dict[str, Any] = {**_OBSERVED, "pgha_watchdog": {"module": "softdog", "device": "/dev/watchdog1"}}
 _PROXIED = {
     **_OBSERVED,
     "pgha_firewall": True,
