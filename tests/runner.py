@@ -21,12 +21,12 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.servers.setups import SETUPS
+from .support.servers.setups import SETUPS
 
 PROJECT = Path(__file__).resolve().parents[1]
 BUILD = PROJECT / "build"
 CHECKS, MOLECULE = "checks", "molecule"
-EVERY_RUN = ("vote", "pacemaker", "patroni", "keepalived", "cloud")
+EVERY_RUN = ("patroni", "vote", "pacemaker", "keepalived", "cloud")
 """`make test` leaves out their long steps, unless it is their turn in the rotation."""
 ROTATION = (
     *("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade"),
