@@ -85,7 +85,7 @@ def run(job: Job, deadline: float, interrupted: threading.Event) -> None:
     began = time.monotonic()
     if interrupted.is_set() or began > deadline:
         return
-    print(f"{job.name}: started; its output is in build/{job.name}.log", flush=True)
+    print(f"{job.name}: started; its output is in build/{job.name}.log\n", end="", flush=True)
     environment = {**os.environ, "MAKEFLAGS": "", "NO_COLOR": "1", "COLUMNS": "160"}
     with (BUILD / f"{job.name}.log").open("wb") as log:
         process = subprocess.Popen(
@@ -105,7 +105,11 @@ def run(job: Job, deadline: float, interrupted: threading.Event) -> None:
         with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
             os.killpg(process.pid, number)
             process.wait(CLEANUP_SECONDS)
-    print(f"{job.name}: {'passed' if job.status == 0 else 'FAILED'} after {job.seconds / 60:.1f} min", flush=True)
+    print(
+        f"{job.name}: {'passed' if job.status == 0 else 'FAILED'} after {job.seconds / 60:.1f} min\n",
+        end="",
+        flush=True,
+    )
 
 
 def outcome_of(job: Job) -> Outcome:
