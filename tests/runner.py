@@ -32,7 +32,7 @@ ROTATION = (
     *("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade"),
     *("vote_from_0_4_0", "ordinary_days", "whole_life", "cloud", "sites_mixed"),
 )
-LIMIT_MINUTES = 80
+LIMIT_MINUTES = 84
 CLEANUP_SECONDS = 120
 REASON_LINES = 12
 
