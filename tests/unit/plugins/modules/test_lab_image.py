@@ -37,7 +37,9 @@ class Podman:
 
 def ensure(podman: Podman, files: Path, check_mode: bool = False, release: str = "bookworm") -> dict[str, Any]:
     """Run the module's logic."""
-    return lab_image.ensure(module_with(check_mode, release=release, packages=["a"], files=str(files)), podman)
+    return lab_image.ensure(
+        module_with(check_mode, release=release, preinstalled=[], packages=["a"], files=str(files)), podman
+    )
 
 
 def test_check_mode_and_idempotence(tmp_path: Path) -> None:
