@@ -73,4 +73,4 @@ def test_nothing_is_copied_without_an_overlay_or_a_save(tmp_path) -> None:
 
 def test_a_server_with_its_own_kernel_is_refused(tmp_path) -> None:
     with pytest.raises(LabError, match="own kernel"):
-        Snapshot(Host(tmp_path, "machine").lab)
+        Snapshot(Host(tmp_path, "machine").lab, tmp_path)
