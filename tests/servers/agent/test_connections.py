@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 import psycopg2
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -22,7 +22,7 @@ pytestmark = [pytest.mark.on("keepalived_faults"), pytest.mark.usefixtures("heal
 @contextlib.contextmanager
 def all_connections_taken(cluster: Cluster, server: Server) -> Iterator[None]:
     """Open client connections until the node refuses more; close them all afterwards."""
-    words = {"dbname": DATABASE, "user": USER, "password": cluster.password, "sslmode": "require"}
+    words = {"dbname": SHOP, "user": SHOP, "password": cluster.password, "sslmode": "require"}
     with contextlib.ExitStack() as taken:
         with pytest.raises(psycopg2.OperationalError, match=r"connection slots|too many clients"):
             while True:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
 from ansible_collections.pgha.cluster.tests.support.servers import health
@@ -158,12 +158,12 @@ def test_a_standby_is_rebuilt_from_the_repository_and_can_take_over(clients: Clu
     bulk = (
         "CREATE TABLE bulk WITH (autovacuum_enabled = off) AS SELECT g, md5(g::text) FROM generate_series(1, 1000000) g"
     )
-    clients.must_sql(primary, f"{bulk}; VACUUM FREEZE bulk", DATABASE, timeout=120)
+    clients.must_sql(primary, f"{bulk}; VACUUM FREEZE bulk", SHOP, timeout=120)
     clients.playbooks.must("backup")
     name, rows = write_some(clients, "after the backup")
     archive_segment(clients)
     # A file that the standby already has is not fetched, so the repository need not have it.
-    keeper, number = clients.lab["backup1"], clients.must_sql(primary, "SELECT pg_relation_filenode('bulk')", DATABASE)
+    keeper, number = clients.lab["backup1"], clients.must_sql(primary, "SELECT pg_relation_filenode('bulk')", SHOP)
     file = keeper.must(
         f"find {REPOSITORY}/backup/{clients.cluster_name}/{backups(clients)[-1]['label']} -name {number}.zst"
     )
@@ -176,7 +176,7 @@ def test_a_standby_is_rebuilt_from_the_repository_and_can_take_over(clients: Clu
     clients.playbooks.must("switchover")
     assert clients.primary().name == standby.name
     assert clients.written()[name] == len(rows)
-    assert clients.must_sql(standby, "SELECT count(*) FROM bulk; DROP TABLE bulk", DATABASE) == "1000000"
+    assert clients.must_sql(standby, "SELECT count(*) FROM bulk; DROP TABLE bulk", SHOP) == "1000000"
 
 
 def test_a_new_machine_is_added_from_the_repository(clients: Cluster) -> None:

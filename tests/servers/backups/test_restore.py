@@ -7,7 +7,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
@@ -38,7 +38,7 @@ def write_fail_over_and_drop(cluster: Cluster, fault_log: FaultLog) -> tuple[str
     local = "to_char(now() AT TIME ZONE 'America/New_York', 'Mon DD, YYYY HH12:MI:SS.US pm')"
     moment = cluster.must_sql(cluster.primary(), f"SELECT {local}") + " America/New_York"
     write_some(cluster, "after the target")
-    cluster.must_sql(cluster.primary(), "DROP TABLE written", DATABASE)
+    cluster.must_sql(cluster.primary(), "DROP TABLE written", SHOP)
     return moment, expected
 
 
@@ -127,7 +127,7 @@ def test_new_servers_are_restored_from_the_repository_alone(clients: Cluster, fa
     write_some(clients, "before the loss")
     expected = commits(clients)
     lsn = clients.must_sql(clients.primary(), "SELECT pg_current_wal_insert_lsn()")
-    clients.must_sql(clients.primary(), "DROP TABLE written", DATABASE)
+    clients.must_sql(clients.primary(), "DROP TABLE written", SHOP)
     archive_segment(clients)
     run_lab(clients, drop=list(clients.database))
     for server in clients.servers():

@@ -7,7 +7,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.servers.backups import backups, commits, restore, write_some
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.setups import ARCHIVE
@@ -41,7 +41,7 @@ def prove(cluster: Cluster) -> None:
     )
     write_some(cluster, "after the backup")
     expected, moment = commits(cluster), cluster.must_sql(cluster.primary(), "SELECT now()")
-    cluster.must_sql(cluster.primary(), "DROP TABLE written", DATABASE)
+    cluster.must_sql(cluster.primary(), "DROP TABLE written", SHOP)
     restore(cluster, pgha_restore_to=moment)
     assert commits(cluster) == expected
 

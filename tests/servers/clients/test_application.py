@@ -5,7 +5,7 @@ import re
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import proxies
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = pytest.mark.on("proxies", "routed")
@@ -30,15 +30,15 @@ def test_a_second_deploy_changes_nothing_and_each_connection_string_works(client
 @pytest.mark.on("proxies")
 def test_declared_objects_are_created_kept_and_dropped_only_on_request(clients: Cluster) -> None:
     own = {
-        "pgha_databases": [{"name": DATABASE, "owner": USER}],
-        "pgha_users": [{"name": USER, "password": clients.password}],
+        "pgha_databases": [{"name": SHOP, "owner": SHOP}],
+        "pgha_users": [{"name": SHOP, "password": clients.password}],
     }
 
     def deploy(databases: list[object], users: list[object]) -> str:
         given = {"pgha_databases": own["pgha_databases"] + databases, "pgha_users": own["pgha_users"] + users}
         return clients.playbooks.must("deploy", "-v", **given).output
 
-    grant = {"database": DATABASE, "type": "Tables", "privileges": "select"}
+    grant = {"database": SHOP, "type": "Tables", "privileges": "select"}
     reader = {"name": "Shop.Reader", "password": PASSWORD, "member_of": "pg_monitor", "privileges": [grant]}
     shop = {
         "name": "Shop-1",
@@ -63,7 +63,7 @@ def test_declared_objects_are_created_kept_and_dropped_only_on_request(clients: 
 
     deploy([], [{**reader, "privileges": [{**grant, "state": "absent"}]}])
     assert (clients.must_sql(primary, role), clients.must_sql(primary, database)) == ("t|9|t", "LATIN1")
-    assert clients.must_sql(primary, "SELECT has_table_privilege('Shop.Reader', 'written', 'SELECT')", DATABASE) == "f"
+    assert clients.must_sql(primary, "SELECT has_table_privilege('Shop.Reader', 'written', 'SELECT')", SHOP) == "f"
 
     clients.must_sql(primary, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'Shop-1'")
     deploy([{"name": "Shop-1", "state": "absent"}], [{"name": "Shop.Reader", "state": "absent"}])

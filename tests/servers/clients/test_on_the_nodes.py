@@ -5,7 +5,7 @@ import time
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import proxies
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
@@ -29,7 +29,7 @@ def test_pacemaker_runs_haproxy_as_a_clone_and_moves_its_vip(clients: Cluster) -
 
 @pytest.mark.on("vote_unattended")
 def test_a_switchover_causes_no_error_behind_pgbouncer(clients: Cluster) -> None:
-    with clients.deployed(pgha_pgbouncer={"settings": {"pool_mode": "transaction"}}, pgha_databases=[DATABASE]):
+    with clients.deployed(pgha_pgbouncer={"settings": {"pool_mode": "transaction"}}, pgha_databases=[SHOP]):
         way = {"pgbouncer": (clients.primary().address, PORTS["pgbouncer"])}
         with proxies.writing(clients, "pooled", way, patient_pool=True) as writers:
             proxies.switch_over(writers)

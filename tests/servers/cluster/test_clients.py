@@ -9,7 +9,7 @@ from pathlib import Path
 
 import psycopg2
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.setups import ARCHIVE
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.on("pacemaker_faults", "keepalived_faults", "vote_fault
 
 def connect(cluster: Cluster, address: str, **options: str) -> "psycopg2.extensions.connection":
     """Connect as a client does."""
-    words = {"host": address, "dbname": DATABASE, "user": USER, "password": cluster.password, "connect_timeout": "5"}
+    words = {"host": address, "dbname": SHOP, "user": SHOP, "password": cluster.password, "connect_timeout": "5"}
     return psycopg2.connect(**{**words, "sslmode": "require", **options})
 
 

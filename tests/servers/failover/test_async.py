@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import boot_and_confirm, written
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
@@ -78,7 +78,7 @@ def test_an_old_primary_that_returns_alone_is_not_promoted(asynchronous: Cluster
             assert "which may be stale" in refused.output, refused.output[-3000:]
     old.must(f"stonith_admin --history {new.name} --cleanup")
     asynchronous.recover()
-    assert [asynchronous.must_sql(server, row, DATABASE) for server in asynchronous.servers()] == ["t", "t"]
+    assert [asynchronous.must_sql(server, row, SHOP) for server in asynchronous.servers()] == ["t", "t"]
 
 
 def test_a_node_that_returns_alone_is_promoted_when_the_operator_accepts_the_loss(asynchronous: Cluster) -> None:

@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -30,15 +30,15 @@ def blocked_replay(cluster: Cluster) -> Iterator[None]:
             # On both nodes: a rebuilt standby copies the primary's settings.
             undo.callback(cluster.must_sql, server, f"ALTER SYSTEM RESET {DELAY}; SELECT pg_reload_conf()")
         undo.callback(standby.ssh, "systemctl stop reader")
-        undo.callback(lambda: cluster.must_sql(cluster.primary(), "DROP TABLE seen", DATABASE))
+        undo.callback(lambda: cluster.must_sql(cluster.primary(), "DROP TABLE seen", SHOP))
         cluster.must_sql(standby, f"ALTER SYSTEM SET {DELAY} = -1;\nSELECT pg_reload_conf()")
-        cluster.must_sql(primary, "CREATE TABLE seen AS SELECT generate_series(1, 1000)", DATABASE)
-        wait_until(lambda: cluster.sql(standby, "SELECT count(*) FROM seen", DATABASE) == "1000", 30, "rows to see")
+        cluster.must_sql(primary, "CREATE TABLE seen AS SELECT generate_series(1, 1000)", SHOP)
+        wait_until(lambda: cluster.sql(standby, "SELECT count(*) FROM seen", SHOP) == "1000", 30, "rows to see")
         query = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM seen; SELECT pg_sleep(3600)"
-        standby.must(f"systemd-run -q -p User=postgres --collect --unit reader psql -d {DATABASE} -c '{query}'")
+        standby.must(f"systemd-run -q -p User=postgres --collect --unit reader psql -d {SHOP} -c '{query}'")
         reads = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
         wait_until(lambda: cluster.sql(standby, reads) == "1", 30, "the reader reads")
-        cluster.must_sql(primary, "DELETE FROM seen;\nVACUUM seen", DATABASE)
+        cluster.must_sql(primary, "DELETE FROM seen;\nVACUUM seen", SHOP)
         wait_until(lambda: cluster.sql(standby, WAITS).startswith("RecoveryConflict"), 30, "replay is blocked")
         yield
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import secrets
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.failures.pacemaker import back_alone
@@ -34,7 +34,7 @@ def test_a_standby_that_returns_alone_is_not_promoted(clients: Cluster) -> None:
     wait_until(lambda: clients.roles()[old.name] == "primary", 120, f"{old.name} is primary again")
     new.must(f"stonith_admin --history {old.name} --cleanup")
     clients.wait_healthy()
-    assert clients.must_sql(clients.primary(), there, DATABASE) == "t"
+    assert clients.must_sql(clients.primary(), there, SHOP) == "t"
 
 
 def test_an_isolated_primary_acknowledges_no_commit(clients: Cluster, fault_log: FaultLog) -> None:
@@ -45,7 +45,7 @@ def test_an_isolated_primary_acknowledges_no_commit(clients: Cluster, fault_log:
             run.mark_fault()
             wait_until(lambda: not clients.standbys(primary), 60, "the standby has timed out")
             alone = f"CREATE TABLE alone_{secrets.token_hex(4)} AS SELECT 1"
-            answer = clients.ask(primary, alone, DATABASE, timeout=20)
+            answer = clients.ask(primary, alone, SHOP, timeout=20)
             assert answer.rc == TIMED_OUT, f"the commit did not block: {answer}"
             assert clients.roles() == {primary.name: "primary", standby.name: "standby"}
             primary.bmc_start()

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.operations.sites import entry_of
 from ansible_collections.pgha.cluster.tests.support.servers import plain_source
-from ansible_collections.pgha.cluster.tests.support.servers.examples import SHOP
 from ansible_collections.pgha.cluster.tests.support.servers.users import add_sudo_user
 
 pytestmark = pytest.mark.on("move_plain")

@@ -13,10 +13,10 @@ import psycopg
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import drivers
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
-from ansible_collections.pgha.cluster.tests.support.servers.examples import SHOP
 from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.users import add_sudo_user
 

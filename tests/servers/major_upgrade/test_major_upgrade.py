@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult
@@ -35,11 +35,11 @@ def version(cluster: Cluster) -> str:
 
 @contextlib.contextmanager
 def existing(cluster: Cluster, create: str, drop: str) -> Iterator[None]:
-    cluster.must_sql(cluster.primary(), create, DATABASE)
+    cluster.must_sql(cluster.primary(), create, SHOP)
     try:
         yield
     finally:
-        cluster.must_sql(cluster.primary(), drop, DATABASE)
+        cluster.must_sql(cluster.primary(), drop, SHOP)
 
 
 @contextlib.contextmanager

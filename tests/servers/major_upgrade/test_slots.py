@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -36,9 +36,9 @@ def test_a_subscriber_misses_no_change(clients: Cluster, fault_log: FaultLog) ->
         primary,
         f"CREATE ROLE cdc LOGIN REPLICATION PASSWORD '{clients.password}' IN ROLE pg_read_all_data;"
         "CREATE PUBLICATION everything FOR TABLE written",
-        DATABASE,
+        SHOP,
     )
-    source = f"host={clients.write} dbname={DATABASE} user=cdc password={clients.password} connect_timeout=2"
+    source = f"host={clients.write} dbname={SHOP} user=cdc password={clients.password} connect_timeout=2"
     clients.must_sql(
         subscriber,
         "ALTER SYSTEM SET wal_receiver_timeout = '10s'; SELECT pg_reload_conf();"
@@ -47,7 +47,7 @@ def test_a_subscriber_misses_no_change(clients: Cluster, fault_log: FaultLog) ->
     )
 
     def caught_up() -> None:
-        expected = clients.must_sql(clients.primary(), ROWS, DATABASE)
+        expected = clients.must_sql(clients.primary(), ROWS, SHOP)
         wait_until(lambda: clients.sql(subscriber, ROWS) == expected, 120, "the subscriber has exactly the same rows")
         wait_until(lambda: copy_is_ready(clients), 120, "the standby has a copy of the slot")
 
@@ -63,7 +63,7 @@ def test_a_subscriber_misses_no_change(clients: Cluster, fault_log: FaultLog) ->
         # A commit that the primary has flushed and the standby never gets.
         with faults.slowed(run.standby, "1 bytes/second"):
             unsent = "SET synchronous_commit = local; INSERT INTO written (writer, number) VALUES ('unsent', 1)"
-            clients.must_sql(run.primary, unsent, DATABASE)
+            clients.must_sql(run.primary, unsent, SHOP)
             early = "SELECT count(*) FROM written WHERE writer = 'unsent'"
             must_stay(lambda: clients.must_sql(subscriber, early) == "0", 2, "the subscriber waits for the standby")
             run.primary.power_cut()

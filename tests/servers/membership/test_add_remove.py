@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.failures.pacemaker import must_fail_over_to_a_lagging_standby
@@ -127,13 +127,13 @@ def test_commits_do_not_wait_for_a_standby_that_is_far_behind(
         far = next(one for one in clients.servers() if one.name not in (synchronous, primary.name))
         with faults.slowed(far, "500 kbytes/second"):
             # A synchronous commit could end up waiting for the slow link itself.
-            clients.must_sql(primary, f"SET synchronous_commit = local; {BULK}", DATABASE, timeout=120)
+            clients.must_sql(primary, f"SET synchronous_commit = local; {BULK}", SHOP, timeout=120)
             assert int(clients.must_sql(primary, BEHIND.format(far.name))) > 2**26
             run.mark_fault()
             with faults.power_cut(clients.lab[synchronous]):
                 run.writes_return(40)
                 assert int(clients.must_sql(primary, BEHIND.format(far.name))) > 2**26, "it was waited for"
-    clients.must_sql(clients.primary(), "DROP TABLE bulk", DATABASE)
+    clients.must_sql(clients.primary(), "DROP TABLE bulk", SHOP)
 
 
 def test_priorities_choose_the_successor_and_cost_no_commit(

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, lose_the_primary
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -18,9 +18,7 @@ pytestmark = [pytest.mark.on("pacemaker_faults"), pytest.mark.usefixtures("heale
 def test_a_primary_that_died_before_its_first_checkpoint_is_rewound(clients: Cluster, fault_log: FaultLog) -> None:
     with fault_log.run(clients, "rewound without a checkpoint") as run:
         # The checkpoint after a promotion is spread out; with this much data it takes a minute and a half.
-        clients.must_sql(
-            run.primary, "CREATE TABLE unwritten AS SELECT generate_series(1, 300000)", DATABASE, timeout=60
-        )
+        clients.must_sql(run.primary, "CREATE TABLE unwritten AS SELECT generate_series(1, 300000)", SHOP, timeout=60)
         clients.playbooks.must("switchover")
         run.mark_fault()
         old = lose_the_primary(clients)

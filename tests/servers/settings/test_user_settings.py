@@ -10,7 +10,7 @@ import shlex
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -34,7 +34,7 @@ SINCE_17 = {"allow_alter_system": "off", "transaction_timeout": "200ms"}
 APPLICATION = {"default_transaction_isolation": "read committed", "statement_timeout": "0", "idle_session_timeout": "0"}
 NEVER_CONFIRMS = f"""
 import psycopg2, psycopg2.extras
-cursor = psycopg2.connect(dbname="{DATABASE}", connection_factory=psycopg2.extras.LogicalReplicationConnection).cursor()
+cursor = psycopg2.connect(dbname="{SHOP}", connection_factory=psycopg2.extras.LogicalReplicationConnection).cursor()
 cursor.start_replication("cdc")
 cursor.consume_stream(lambda message: None)
 """
@@ -54,7 +54,7 @@ def _configured(clients: Cluster) -> Iterator[Cluster]:
     usual = clients.playbooks.variables
     since_17 = int(clients.must_sql(clients.primary(), "SHOW server_version_num")) >= 170000
     own = APPLICATION | ({"transaction_timeout": "0"} if since_17 else {})
-    clients.must_sql(clients.primary(), "".join(f"ALTER ROLE {USER} SET {name} = '{to}';" for name, to in own.items()))
+    clients.must_sql(clients.primary(), "".join(f"ALTER ROLE {SHOP} SET {name} = '{to}';" for name, to in own.items()))
     settings = {**usual.get("pgha_postgresql_settings", {}), **SETTINGS, **(SINCE_17 if since_17 else {})}
     try:
         # Not for the whole role postgres: the product's own sessions must cope with the timeout.
@@ -66,13 +66,13 @@ def _configured(clients: Cluster) -> Iterator[Cluster]:
         clients.playbooks.variables = usual
         put_into_effect(clients)
         clients.preamble = ""
-        clients.must_sql(clients.primary(), f"ALTER ROLE {USER} RESET ALL")
+        clients.must_sql(clients.primary(), f"ALTER ROLE {SHOP} RESET ALL")
 
 
 @contextlib.contextmanager
 def stubborn_clients(cluster: Cluster, primary: Server) -> Iterator[None]:
     """A logical client that never confirms and reconnects, a frozen pg_receivewal, and an archive that hangs."""
-    cluster.must_sql(primary, "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')", DATABASE)
+    cluster.must_sql(primary, "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')", SHOP)
     run = "systemd-run -q --collect -p User=postgres -p KillSignal=KILL"
     again = "-p Restart=always -p RestartSec=50ms -p StartLimitIntervalSec=0"
     try:
@@ -102,7 +102,7 @@ def test_no_client_lengthens_a_switchover(configured: Cluster, fault_log: FaultL
         pause = run.traffic.outages(run.fault_time)[0]
         configured.wait_healthy()
         assert f"slot cdc is on {old.name}, which is not the primary" in str(configured.status()["warnings"])
-        configured.must_sql(old, "SELECT pg_drop_replication_slot('cdc')", DATABASE)
+        configured.must_sql(old, "SELECT pg_drop_replication_slot('cdc')", SHOP)
     assert pause < patient(PAUSE_SECONDS)
 
 

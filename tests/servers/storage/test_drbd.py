@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures.disks import (
     FaultyDisk,
     cause_split_brain,
@@ -97,7 +97,7 @@ def query_the_copy(server: Server, *asked: str) -> list[str]:
         timeout=120,
     )
     try:
-        ask = f"cd / && runuser -u postgres -- psql -XAtqh /tmp -p 5999 {DATABASE}"
+        ask = f"cd / && runuser -u postgres -- psql -XAtqh /tmp -p 5999 {SHOP}"
         return [server.must(f'{ask} -c "{sql}"') for sql in asked]
     finally:
         server.must(f"runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl stop -w -D {rows}; rm -r {rows}")

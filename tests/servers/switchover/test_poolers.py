@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.clients.traffic import Endpoints, Traffic
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, Measurement
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -73,7 +73,7 @@ def pool(clients: Cluster) -> Iterator[Pool]:
     """The PgBouncer; it is removed afterwards."""
     vote = clients.lab["vote1"]
     password = "only-in-this-lab"
-    users = f'"{USER}" "{clients.password}"\n"pgha_pooler" "{password}"\n'
+    users = f'"{SHOP}" "{clients.password}"\n"pgha_pooler" "{password}"\n'
     vote.must(INSTALL, timeout=180)
     for name, text in (("pgbouncer.ini", CONFIG.format(write=clients.write, port=PORT)), ("userlist.txt", users)):
         assert vote.ssh(f"cat >/etc/pgbouncer/{name}", stdin=text).rc == 0
@@ -109,7 +109,7 @@ def test_a_pause_that_times_out_leaves_the_primary_running(clients: Cluster, poo
     primary = clients.primary()
     with pooled_writer(clients, pool) as writer:
         held = psycopg2.connect(
-            host=pool.address, port=PORT, dbname=DATABASE, user=USER, password=clients.password, sslmode="require"
+            host=pool.address, port=PORT, dbname=SHOP, user=SHOP, password=clients.password, sslmode="require"
         )
         with contextlib.closing(held):
             held.cursor().execute("SELECT 1")

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import confirm_off, data_directory
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun
@@ -176,10 +176,10 @@ def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> N
     old = clients.primary()
     new = clients.other(old)
     subscribe = "CREATE SUBSCRIPTION feed CONNECTION 'host=/nonexistent' PUBLICATION feed WITH (connect = false)"
-    clients.must_sql(old, f"{subscribe}; ALTER SUBSCRIPTION feed ENABLE", DATABASE)
+    clients.must_sql(old, f"{subscribe}; ALTER SUBSCRIPTION feed ENABLE", SHOP)
     with faults.shut_down(new):
         insert = f"INSERT INTO written (writer, number) VALUES ('alone-{time.time_ns()}', 1)"
-        clients.must_sql(old, insert, DATABASE, timeout=60)
+        clients.must_sql(old, insert, SHOP, timeout=60)
         # Otherwise fencing would power the node on again.
         (old.bmc_blind if pacemaker else old.bmc_refuse)()
         old.power_cut()
@@ -191,9 +191,9 @@ def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> N
     else:
         old.bmc_start()
     promoted = clients.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
-    assert f"DISABLED: the subscription feed in the database {DATABASE}" in promoted.output
+    assert f"DISABLED: the subscription feed in the database {SHOP}" in promoted.output
     assert clients.must_sql(new, "SELECT subenabled FROM pg_subscription") == "f"
-    clients.must_sql(new, "ALTER SUBSCRIPTION feed SET (slot_name = NONE); DROP SUBSCRIPTION feed", DATABASE)
+    clients.must_sql(new, "ALTER SUBSCRIPTION feed SET (slot_name = NONE); DROP SUBSCRIPTION feed", SHOP)
     clients.lab.heal()
     must_wait(old, "the primary was promoted by the operator")
     kept = copies(old)

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import confirm_off
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
@@ -118,9 +118,7 @@ def test_the_primary_needs_fencing_as_soon_as_the_witness_is_removed(unlisted: C
         with faults.bmc_dead(primary, standby), faults.partitioned(primary, standby):
             run.mark_fault()
             wait_until(lambda: not unlisted.standbys(primary), 60, "the standby has timed out")
-            answer = unlisted.ask(
-                primary, f"CREATE TABLE alone_{secrets.token_hex(4)} AS SELECT 1", DATABASE, timeout=20
-            )
+            answer = unlisted.ask(primary, f"CREATE TABLE alone_{secrets.token_hex(4)} AS SELECT 1", SHOP, timeout=20)
             assert answer.rc == TIMED_OUT, f"the commit did not block: {answer}"
             primary.bmc_start()
             run.writes_return(120)

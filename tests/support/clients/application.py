@@ -21,9 +21,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import T
 from ..failures.fault_run import FaultLog, FaultRun
 from ..servers.cluster import NEWEST_PSQL, Cluster
 from ..servers.drbd import disk_state
-from ..servers.examples import SHOP
 from ..servers.lab import Server, patient, wait_until
 from . import legacy, load
+from .client import SHOP
 
 SCALE = 15
 LONG_SECONDS = 900

@@ -7,10 +7,10 @@ import os
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Login
 
-DATABASE = "shop"
-USER = "shop"
+SHOP = "shop"
+"""The application's database and its owner, as in example_minimal."""
 
 
 def login(port: int) -> Login:
     """Return their login, from the environment that :class:`traffic.Traffic` sets."""
-    return Login(os.environ.get("PGDATABASE", DATABASE), os.environ.get("PGUSER", USER), os.environ["PGPASSWORD"], port)
+    return Login(os.environ.get("PGDATABASE", SHOP), os.environ.get("PGUSER", SHOP), os.environ["PGPASSWORD"], port)

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, patient, wait_until
-from .client import DATABASE, USER
+from .client import SHOP
 from .traffic import Endpoints, Traffic
 
 PORTS = {"haproxy": 5000, "pgbouncer": 6432, "pgpool": 9999}
@@ -52,7 +52,7 @@ def entries(cluster: Cluster) -> dict[str, tuple[str, int]]:
 
 def connect(cluster: Cluster, host: str, port: int, **options: Any) -> Any:
     """Connect as the tests' user, and verify the server's certificate and name."""
-    login = {"dbname": DATABASE, "user": USER, "password": cluster.password, "connect_timeout": 3}
+    login = {"dbname": SHOP, "user": SHOP, "password": cluster.password, "connect_timeout": 3}
     tls = {"sslmode": "verify-full", "sslrootcert": cluster.secrets_file.with_name(f"{cluster.cluster_name}-ca.crt")}
     connection = psycopg2.connect(host=host, port=port, **{**login, **tls, **options})
     connection.autocommit = True
@@ -92,7 +92,7 @@ def wait_reads_on(cluster: Cluster, names: set[str], host: str, port: int) -> No
 
 def program(cluster: Cluster, *argv: str) -> str:
     """Run psql or pgbench as the tests' user, and return its output."""
-    login = {"PGUSER": USER, "PGDATABASE": DATABASE, "PGPASSWORD": cluster.password, "PGSSLMODE": "require"}
+    login = {"PGUSER": SHOP, "PGDATABASE": SHOP, "PGPASSWORD": cluster.password, "PGSSLMODE": "require"}
     done = subprocess.run(
         argv, env={**os.environ, **login}, capture_output=True, text=True, timeout=patient(120), check=False
     )

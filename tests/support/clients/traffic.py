@@ -27,7 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 )
 
 from ..servers.lab import patient, wait_until
-from .client import DATABASE, USER
+from .client import SHOP
 from .records import Holding, Reading, holdings, lost_in_between, read_outage, readings, two_holders
 
 PACKAGE = __package__ or ""
@@ -73,8 +73,8 @@ class Endpoints:
     port: int = 5432
     entry: tuple[str, int] | None = None
     """The address and port that the writer uses instead of the write VIP."""
-    database: str = DATABASE
-    user: str = USER
+    database: str = SHOP
+    user: str = SHOP
 
 
 @dataclass

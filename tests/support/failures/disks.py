@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ..clients.client import DATABASE
+from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.drbd import disk_state
 from ..servers.lab import Server, wait_until
@@ -98,4 +98,4 @@ def cause_split_brain(cluster: Cluster, *, interrupted: bool = False) -> tuple[S
 
 def on_the_primary(cluster: Cluster, *queries: str) -> list[str]:
     """Return the result of each query on the primary."""
-    return [cluster.must_sql(cluster.primary(), sql, DATABASE) for sql in queries]
+    return [cluster.must_sql(cluster.primary(), sql, SHOP) for sql in queries]

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from ..clients.client import DATABASE
+from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
 from . import faults
@@ -184,7 +184,7 @@ def confirm_off(clients: Cluster, server: Server, lost: Server, deadline: float)
 def written(cluster: Cluster, server: Server) -> str:
     """Commit something on a node; return the SQL that checks for it."""
     table = f"written_{secrets.token_hex(4)}"
-    cluster.must_sql(server, f"CREATE TABLE {table} AS SELECT 1", DATABASE, timeout=60)
+    cluster.must_sql(server, f"CREATE TABLE {table} AS SELECT 1", SHOP, timeout=60)
     return f"SELECT to_regclass('{table}') IS NOT NULL"
 
 

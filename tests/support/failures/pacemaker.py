@@ -9,7 +9,7 @@ import contextlib
 import re
 from collections.abc import Iterator
 
-from ..clients.client import DATABASE
+from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
 from . import faults
@@ -64,14 +64,14 @@ def must_accept_a_loss_by_name(cluster: Cluster) -> None:
         cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
         assert cluster.roles()[new.name] == "primary"
         assert new.ssh("test -e /var/lib/pgha/PGSQL.lock").rc == 0, "without PGSQL.lock it would return as a standby"
-        assert cluster.must_sql(new, lost, DATABASE) == "f"
+        assert cluster.must_sql(new, lost, SHOP) == "f"
         kept = written(cluster, new)
     # The old primary returns with commits that no other node has; it must not become primary again.
     new.must(f"stonith_admin --history {old.name} --cleanup")
     cluster.recover()
     assert cluster.primary().name == new.name
-    assert [cluster.must_sql(server, lost, DATABASE) for server in cluster.servers()] == ["f", "f"]
-    assert [cluster.must_sql(server, kept, DATABASE) for server in cluster.servers()] == ["t", "t"]
+    assert [cluster.must_sql(server, lost, SHOP) for server in cluster.servers()] == ["f", "f"]
+    assert [cluster.must_sql(server, kept, SHOP) for server in cluster.servers()] == ["t", "t"]
 
 
 def must_fail_over_to_a_lagging_standby(cluster: Cluster, fault_log: FaultLog, standby: Server) -> None:
@@ -87,4 +87,4 @@ def must_fail_over_to_a_lagging_standby(cluster: Cluster, fault_log: FaultLog, s
         with faults.killed(run.primary, "postgres"):
             run.writes_return(60)
             run.primary_is(standby)
-        assert cluster.must_sql(standby, row, DATABASE) == "t"
+        assert cluster.must_sql(standby, row, SHOP) == "t"

@@ -10,8 +10,8 @@ from typing import Any
 
 from ..clients import legacy
 from ..clients.application import Application
+from ..clients.client import SHOP
 from ..servers.cluster import Cluster
-from ..servers.examples import SHOP
 from ..servers.lab import wait_until
 from .sites import OUTAGE_SECONDS, Sites, describe, entry_of
 

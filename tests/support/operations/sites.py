@@ -15,10 +15,11 @@ from pathlib import Path
 from typing import Any
 
 from ..clients.application import Application
+from ..clients.client import SHOP
 from ..clients.traffic import Traffic
 from ..servers import health, wan
 from ..servers.cluster import Cluster
-from ..servers.examples import SHOP, Example
+from ..servers.examples import Example
 from ..servers.lab import Server, wait_until
 from ..servers.provision import on_a_lab
 from . import drills

@@ -16,7 +16,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.readers import DEFAULTS
 
 from ..clients import drivers
-from ..clients.application import SHOP, Application
+from ..clients.application import Application
+from ..clients.client import SHOP
 from ..clients.proxies import PORTS, READ_PORT
 from ..clients.traffic import Endpoints
 from ..failures import faults

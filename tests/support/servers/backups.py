@@ -7,7 +7,7 @@ import json
 import time
 from typing import Any
 
-from ..clients.client import DATABASE
+from ..clients.client import SHOP
 from ..operations.playbooks import PlaybookResult
 from .cluster import Cluster
 from .lab import Server, wait_until
@@ -56,7 +56,7 @@ def write_some(cluster: Cluster, name: str) -> tuple[str, list[int]]:
 def commits(cluster: Cluster) -> str:
     """Return a fingerprint of all rows of all writers, with their number."""
     digest = "md5(string_agg(writer || ' ' || number, ',' ORDER BY writer, number))"
-    return cluster.must_sql(cluster.primary(), f"SELECT count(*), {digest} FROM written", DATABASE)
+    return cluster.must_sql(cluster.primary(), f"SELECT count(*), {digest} FROM written", SHOP)
 
 
 def restore(cluster: Cluster, **target: Any) -> PlaybookResult:

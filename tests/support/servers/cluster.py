@@ -18,9 +18,10 @@ from typing import Any
 
 import yaml
 
+from ..clients.client import SHOP
 from ..clients.traffic import Endpoints, Traffic
 from ..operations.playbooks import Playbooks
-from .examples import SHOP, Example, hosts_in, variables_in
+from .examples import Example, hosts_in, variables_in
 from .lab import ROOT, Answer, Lab, Server, wait_until
 from .snapshot import Snapshot, can_save
 from .stacks import STACKS

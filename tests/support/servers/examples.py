@@ -20,8 +20,6 @@ from ..operations.playbooks import PROJECT
 NETWORKS = ("public", "replication", "management")
 """In the order of the third octet of a lab's addresses."""
 DOCUMENTATION_SUBNETS = re.compile(r"192\.0\.2\.|198\.51\.100\.|203\.0\.113\.")
-SHOP = "shop"
-"""The application's database and its owner, as in example_minimal."""
 PAIR = ("db1", "db2")
 
 BACKUPS = """

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 from ..clients.application import Application
+from ..clients.client import SHOP
 from .cluster import Cluster
-from .examples import SHOP
 from .lab import Server
 
 USER = "mover"
