@@ -24,7 +24,6 @@ HOOK = "/usr/local/bin/tell"
 EVENTS = "/srv/told"
 """Not under /tmp or /var/tmp, which are private to pgha-agent and its children."""
 HOOK_SCRIPT = f"#!/bin/sh\\nexec cat >> {EVENTS}\\n"
-APT = "DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends install"
 LIBRARY = "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1"
 # Fake only the wall clock: the monotonic clock cannot be set on a real machine either.
 AHEAD = {"LD_PRELOAD": LIBRARY, "FAKETIME": "+1h", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
@@ -78,7 +77,7 @@ def test_alerts_reach_a_program_a_web_server_and_a_mailbox(clients: Cluster) -> 
     for server in clients.servers():
         server.must(f"printf '{HOOK_SCRIPT}' > {HOOK} && chmod 755 {HOOK} && install -m 666 /dev/null {EVENTS}")
         # A minimal mailer that delivers to a local mailbox.
-        server.must(f"{APT} dma", timeout=120)
+        server.install("dma")
     with Listener(f"{clients.prefix}.2.1") as listener:
         hooks = {"command": HOOK, "webhook": f"{listener.address}/pgha", "mail": "root@localhost"}
         with clients.reconfigured(pgha_hooks=hooks):
@@ -118,7 +117,7 @@ def test_a_deploy_replaces_another_version_of_the_agent(clients: Cluster, fault_
 @contextlib.contextmanager
 def an_hour_ahead(clients: Cluster, server: Server) -> Iterator[None]:
     """Reboot a node with the clocks of pgha-agent and PostgreSQL one hour ahead."""
-    server.must(f"{APT} faketime", timeout=120)
+    server.install("faketime")
     with contextlib.ExitStack() as undo:
         undo.callback(reboot, clients, server)
         undo.callback(server.must, f"rm -f {AGENT} {POSTGRES} {CLOCK}/pgha?ahead.p*")

@@ -9,12 +9,10 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import PSQL, Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.plain_source import DEFAULT_INSTANCE
 
 pytestmark = [pytest.mark.on("keepalived_take_over"), pytest.mark.before_deploy]
-# These take minutes and are the same on every stack.
-INSTALL = """
-export DEBIAN_FRONTEND=noninteractive
-apt-get -qq update && apt-get -qq install --yes --no-install-recommends postgresql >/dev/null 2>&1
+CONFIGURE = """
 cd /etc/postgresql/*/main
 echo "host all,replication all samenet scram-sha-256 # by hand" >> pg_hba.conf
 printf '%s\\n' "listen_addresses = '*'" "work_mem = '5MB'" "wal_log_hints = off" >> postgresql.conf
@@ -43,7 +41,8 @@ def _pair(cluster: Cluster) -> Cluster:
     """A primary and a streaming standby, set up as in the PostgreSQL manual."""
     first, second = cluster.servers()
     for server in (first, second):
-        server.must(INSTALL, timeout=600)
+        server.must(DEFAULT_INSTANCE)
+        server.must(CONFIGURE)
     cluster.must_sql(first, MADE)
     second.must(MAKE_STANDBY.format(data=data_directory(second), host=first.addresses["replication"]), timeout=120)
     assert cluster.roles() == {first.name: "primary", second.name: "standby"}

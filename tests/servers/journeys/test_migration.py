@@ -27,7 +27,8 @@ ARCHIVE = "/var/lib/postgresql/old-archive"
 @pytest.fixture(scope="module")
 def source(sites):
     sites.application.hosts = f"{sites.primary.servers()[0].address},{entry_of(sites.standby)}"
-    server = plain_source.install(sites.application, (sites.primary.prefix, sites.standby.prefix), "locales")
+    sites.primary.servers()[0].install("locales")
+    server = plain_source.create(sites.application, (sites.primary.prefix, sites.standby.prefix))
     plain_source.declare_application(sites.standby, sites.application)
     certificate = server.must("cat /etc/ssl/certs/ssl-cert-snakeoil.pem")
     login = {"user": plain_source.USER, "password": plain_source.PASSWORD}

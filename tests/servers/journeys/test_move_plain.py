@@ -23,7 +23,7 @@ def test_an_unprepared_source_is_refused(sites):
     old, new, application = sites.primary, sites.standby, sites.application
     for node in new.servers():
         add_sudo_user(node)
-    server = plain_source.install(application, (old.prefix, new.prefix))
+    server = plain_source.create(application, (old.prefix, new.prefix))
     old.must_sql(server, f"CREATE DATABASE {moves.ARCHIVE} OWNER {SHOP}")
     application.hosts = f"{server.address},{entry_of(new)}"
     application.also_load(moves.ARCHIVE)

@@ -24,7 +24,7 @@ FILES = "cd /var/lib/pgbackrest && find . -type f -exec sha1sum {} + | sort | sh
 
 @pytest.fixture(scope="module")
 def source(sites):
-    server = plain_source.install(sites.application, (sites.primary.prefix,), "pgbackrest")
+    server = plain_source.create(sites.application, (sites.primary.prefix,))
     server.must(f"printf '{CONFIGURATION}' > /etc/pgbackrest.conf && pg_conftool set archive_mode on")
     sites.primary.must_sql(server, "ALTER SYSTEM SET archive_command = 'pgbackrest --stanza=old archive-push %p'")
     server.must("systemctl restart postgresql@15-main")

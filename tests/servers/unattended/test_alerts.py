@@ -20,7 +20,6 @@ from ansible_collections.pgha.cluster.tests.support.servers.setups import HOOK_L
 
 pytestmark = [pytest.mark.on("pacemaker_unattended", "vote_unattended"), pytest.mark.usefixtures("healed")]
 KEYS = {"cluster", "server", "node", "number", "time", "at", "kind", "severity", "text", "alert"}
-APT = "DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends install"
 
 
 @pytest.fixture(name="webhook")
@@ -99,7 +98,8 @@ def test_lost_quorum_is_reported(clients: Cluster, webhook: Listener) -> None:
 def test_a_dead_webhook_delays_neither_the_failover_nor_the_other_hooks(clients: Cluster, fault_log: FaultLog) -> None:
     for server in clients.servers():
         # A minimal mailer that delivers to a local mailbox.
-        server.must(f"{APT} dma && rm -f /var/mail/root", timeout=120)
+        server.install("dma")
+        server.must("rm -f /var/mail/root")
     # It accepts connections and never answers.
     with socket.create_server((f"{clients.prefix}.2.1", WEBHOOK_PORT)), fault_log.run(clients, "dead webhook") as run:
         since = time.time()

@@ -17,7 +17,6 @@ from ansible_collections.pgha.cluster.tests.support.servers.cluster import Clust
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.on("pacemaker_unattended"), pytest.mark.usefixtures("healed")]
-APT = "DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends install"
 ALERTING = "alerting: {alertmanagers: [{static_configs: [{targets: ['127.0.0.1:9093']}]}]}\n"
 SERVICES = "prometheus prometheus-alertmanager"
 
@@ -44,7 +43,7 @@ def _receiver(clients: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Ite
                 {"route": route, "receivers": [{"name": "test", "webhook_configs": [{"url": listener.address}]}]}
             ),
         }
-        witness.must(f"apt-get -q update && {APT} {SERVICES}", timeout=300)
+        witness.install(SERVICES)
         for name, text in files.items():
             assert witness.ssh(f"cat > /etc/prometheus/{name}", stdin=text).rc == 0
         witness.must("""echo 'ARGS="--cluster.listen-address="' > /etc/default/prometheus-alertmanager""")

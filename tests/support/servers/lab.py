@@ -310,6 +310,11 @@ class Server:
         assert answer.rc == 0, f"{self.name}: {command}: exit status {answer.rc}: {answer.stderr.strip()}"
         return answer.stdout.strip()
 
+    def install(self, packages: str) -> None:
+        """Install Debian packages that only a test needs."""
+        apt = "DEBIAN_FRONTEND=noninteractive apt-get -qq"
+        self.must(f"{apt} update && {apt} install --no-install-recommends {packages}", timeout=300)
+
 
 class Lab:
     """The nodes of a lab by name: ``Lab("demo")["n1"].power_cut()``."""

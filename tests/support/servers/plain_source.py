@@ -12,17 +12,16 @@ from .lab import Server
 
 USER = "mover"
 PASSWORD = r"it's a: p\ss"
-APT = "DEBIAN_FRONTEND=noninteractive apt-get -qq"
+DEFAULT_INSTANCE = "LANG=C.UTF-8 pg_createcluster $(ls /usr/lib/postgresql) main && systemctl enable --now postgresql"
+"""What Debian's package does when it is installed. The image has the package without it."""
 
 
-def install(application: Application, client_prefixes: tuple[str, ...], packages: str = "") -> Server:
-    """Install it with the package's defaults, prepare it as the guide says, and start the application."""
+def create(application: Application, client_prefixes: tuple[str, ...]) -> Server:
+    """Create it with the package's defaults, prepare it as the guide says, and start the application."""
     cluster = application.cluster
     cluster.database, cluster.vips = cluster.database[:1], {}
     server = cluster.lab[cluster.database[0]]
-    server.must(
-        f"{APT} update && LANG=C.UTF-8 {APT} install --no-install-recommends postgresql {packages}", timeout=600
-    )
+    server.must(DEFAULT_INSTANCE)
     for prefix in client_prefixes:
         line = f"hostssl replication,all all {prefix}.0.0/16 scram-sha-256"
         server.must(f"cd /etc/postgresql/*/main && echo '{line}' >> pg_hba.conf")

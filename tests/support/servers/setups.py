@@ -186,13 +186,13 @@ _JOURNEYS = {
     "sites_mixed": Setup(Example("vote"), Example("pacemaker"), untidy=True),
     "sites_pacemaker": Setup(Example("pacemaker"), Example("pacemaker")),
     "sites_patroni": Setup(Example("patroni"), Example("patroni")),
-    "sites_repository": Setup(Example("minimal", bare=True), Example("vote", additions=(PROXIES,))),
-    "migration": Setup(Example("minimal", bare=True), Example("vote", additions=(BACKUPS,))),
+    "sites_repository": Setup(Example("minimal"), Example("vote", additions=(PROXIES,))),
+    "migration": Setup(Example("minimal"), Example("vote", additions=(BACKUPS,))),
     "move": Setup(
         Example("pacemaker"), Example("cloud", release="trixie", additions=(BACKUPS,)), NEARBY_SECONDS, untidy=True
     ),
     "move_patroni": Setup(Example("patroni"), Example("minimal", release="trixie"), NEARBY_SECONDS),
-    "move_plain": Setup(Example("minimal", bare=True), Example("minimal", release="trixie"), NEARBY_SECONDS),
+    "move_plain": Setup(Example("minimal"), Example("minimal", release="trixie"), NEARBY_SECONDS),
 }
 _OTHERS = {
     "pacemaker_faults": Setup(Example("pacemaker", variables=_MANUAL)),
@@ -253,10 +253,10 @@ _OTHERS = {
     "pacemaker_major": _on_15(_PACEMAKER_BACKUPS),
     "vote_major": _on_15(_VOTE_BACKUPS, postgresql_wal_directory="/var/lib/postgresql/wal"),
     "drbd_major": _on_15(_DRBD_BACKUPS, postgresql_data_directory="/var/lib/postgresql/15/main"),
-    "pacemaker_take_over": Setup(Example("pacemaker", variables=_STREAMING, bare=True)),
-    "keepalived_take_over": Setup(Example("keepalived", variables=_STREAMING, bare=True)),
-    "pacemaker_from_0_1_0": Setup(Example("pacemaker", bare=True), commit=releases.FORMAT_1),
-    "vote_from_0_1_0": Setup(Example("vote", bare=True), commit=releases.FORMAT_1),
+    "pacemaker_take_over": Setup(Example("pacemaker", variables=_STREAMING)),
+    "keepalived_take_over": Setup(Example("keepalived", variables=_STREAMING)),
+    "pacemaker_from_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
+    "vote_from_0_1_0": Setup(Example("vote"), commit=releases.FORMAT_1),
 }
 
 
