@@ -67,7 +67,7 @@
     - name: Drop the former schema of auth_query
       ansible.builtin.include_tasks: ../tasks/proxies.yml
       vars:
-        __pgha_entry: former_schema
+        __pgha_entry: migrate
         __pgha_proxies: [pgbouncer]
         pgbouncer_postgresql_port: "{{ postgresql_port }}"
         pgbouncer_postgresql_version: "{{ postgresql_version }}"

@@ -53,10 +53,11 @@ from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
+from ..module_utils.migrations.lower_limits import refuse_lowered
 from ..module_utils.model.config import ClusterConfig
 from ..module_utils.operations.reasons import SEE_STATUS
 from ..module_utils.operations.reload import pending_restarts, reload_verdict
-from ..module_utils.operations.settings import refuse_lowered, refuse_too_few
+from ..module_utils.operations.settings import refuse_too_few
 from ..module_utils.stacks.registry import read_discovered
 
 

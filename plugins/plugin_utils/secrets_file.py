@@ -7,7 +7,6 @@ This plugin util is private to the collection."""
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import re
@@ -22,7 +21,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import is_encrypted, match_encrypt_secret
 
 from ..module_utils.common.files import sync, write_atomically
-from ..module_utils.operations.identity import REPLACES, lineage
+from ..module_utils.migrations.secrets_file import completed_secrets
 from .controller_files import read_text, vault
 
 
@@ -48,14 +47,12 @@ def as_written(text: str) -> dict[str, str]:
 
 
 def with_lineage(secrets: dict[str, str], path: Path) -> dict[str, str]:
-    """Up to 0.3.0 a rotation noted nothing in the file, so only the copy beside it shows what it has replaced."""
-    if REPLACES not in secrets:
-        with contextlib.suppress(OSError, ValueError, AnsibleError):
-            previous = as_written(read_text(str(previous_of(path))))
-            # Otherwise the copy is the newer of the two.
-            if REPLACES not in previous:
-                return {**secrets, REPLACES: " ".join(lineage(previous))}
-    return secrets
+    """Return the values of the file at ``path``, with the fingerprints of the passwords that they have replaced."""
+    try:
+        previous = as_written(read_text(str(previous_of(path))))
+    except (OSError, ValueError, AnsibleError):
+        return secrets
+    return completed_secrets(secrets, previous)
 
 
 def _scalar(value: str) -> str:

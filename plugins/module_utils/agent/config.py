@@ -21,7 +21,7 @@ from ..common.errors import PghaError
 from ..common.settings_file import known_fields
 from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
 from ..etcd.gateway import Gateway
-from ..migrations.agent_files import renamed_timing
+from ..migrations.agent_files import renamed_timing, unquoted_number
 from .core.model import TIMING_KEYS, Timing
 
 PATH = "/etc/pgha/agent.json"
@@ -131,8 +131,7 @@ _list, _mapping = _of(list, "a list"), _of(Mapping, "a mapping")
 
 
 def _number(value: Any) -> int:
-    # With ansible-core before 2.19, release 0.1.0 has stored a templated number as a string.
-    return int(value if isinstance(value, str) and value.isdecimal() else _integer(value))
+    return int(_integer(unquoted_number(value)))
 
 
 def _non_empty(value: Any) -> str:

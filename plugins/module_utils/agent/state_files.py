@@ -59,7 +59,7 @@ def store_record(path: Path, record: StateRecord, owner: str, copy: Path | None 
 def current_record(stored: Stored | Unknown, copy: Stored | Unknown, owner: str) -> StateRecord | Unknown:
     """Choose between the state file and the copy of what the agent last wrote in this boot."""
     if isinstance(stored, Stored) and not stored.owner:
-        # An earlier release has run since, and did not update the copy.
+        # Releases up to 0.3.0 write no owner and do not update the copy, so this file is the newer of the two.
         return stored.record
     if isinstance(copy, Stored):
         return copy.record

@@ -35,6 +35,11 @@ def renamed_timing(timing: Mapping[str, Any]) -> dict[str, Any]:
     return {_TIMING_KEYS.get(key, key): seconds for key, seconds in timing.items()}
 
 
+def unquoted_number(value: Any) -> Any:
+    """Return a number of ``agent.json``. With ansible-core before 2.19, release 0.1.0 has stored it as a string."""
+    return int(value) if isinstance(value, str) and value.isdecimal() else value
+
+
 def completed_record(values: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of ``record.json`` with those that its release did not write."""
     return {**_SINCE_0_2_0, **_SINCE_0_3_0, **values}

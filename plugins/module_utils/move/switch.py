@@ -117,7 +117,7 @@ def _refuse_different(copy: Side, different: Mapping[str, Sequence[str]]) -> Non
 def compare(job: Job, source: Side, copy: Side) -> str:
     """Compare the rows; return the proof: a word for the circumstances, and one for each object that can drift."""
     for database in source.databases():
-        # An earlier release may have begun the move.
+        # Replaces the functions and grants of a move that release 0.4.0 has begun.
         gate.freeze(source, database)
         gate.set_closed(copy, database, closed=True)
     proven, different = {_circumstances(source, copy)}, {}

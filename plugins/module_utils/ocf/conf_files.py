@@ -67,11 +67,6 @@ class ConfFiles:
         with acting_as(self._settings.owner):
             return set_upstream(self.recovery, conninfo, slot, HEADER)
 
-    def is_from_former_agent(self) -> bool:
-        """Return whether the resource agent of release 0.2.0 has set the upstream, which is then the VIP."""
-        with acting_as(self._settings.owner):
-            return self.recovery.exists() and HEADER not in read(self.recovery)
-
     def is_detached(self) -> bool:
         """Return whether the standby has no upstream."""
         with acting_as(self._settings.owner):

@@ -21,6 +21,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.system.identity import acting_as
+from ..migrations.ocf_files import keeps_upstream
 from ..postgres.local.ping import forks
 from ..postgres.local.processes import Processes
 from ..postgres.shutdown import text_of
@@ -92,8 +93,7 @@ class Resource:
             prepare_standby(data)
         if (data / "backup_label").exists() and (record.config.primary != name or record.config.start):
             self._store.write(record := decide.rebuilt(record))
-        # During a migration, the connection of the former resource agent is kept until the primary has a term.
-        if record.config.term or not self._files.is_from_former_agent():
+        if not keeps_upstream(record, self._files.recovery, self._settings.owner):
             self._files.set_upstream(decide.Upstream())
         standby = Observation(self._settings.policy, Report(name, record, Postgres.STANDBY))
         self._files.set_synchronous(decide.standby_quorum(standby).setting)

@@ -17,13 +17,14 @@ from pathlib import Path
 
 from ..common.files import file_lock
 from ..common.unknown import Unknown
+from ..migrations.ocf_files import newest_record
 from ..postgres.local.processes import Processes
 from ..postgres.shutdown import text_of
 from ..runtime import records
 from ..runtime.reserve import keep_spare
 from .core.decide import may_be_primary
 from .core.model import Record
-from .core.serialization import CHECKSUM, read_record, record_text
+from .core.serialization import read_record, record_text
 from .requests import DEMOTED, FENCED
 from .settings import Instance, Settings
 
@@ -67,10 +68,7 @@ class Store:
         copy, text = read_record(text_of(self._copy)), text_of(self._record)
         if isinstance(copy, Unknown):
             return read_record(text, self._node)
-        # The playbooks of release 0.3.0 write neither a checksum nor the copy.
-        if f'"{CHECKSUM}":' not in text and isinstance(stored := read_record(text), Record):
-            return max(copy, stored, key=lambda record: (record.term, record.config.version))
-        return copy
+        return newest_record(copy, text)
 
     def record(self) -> Record:
         """Return the record. An unknown one is that of a new node, which has no vote and changes no setting."""

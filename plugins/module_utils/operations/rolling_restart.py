@@ -17,6 +17,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
+from ..migrations.lower_limits import lowered_by_restart
 from ..model.cluster import ClusterState, NodeState
 from .reasons import no_postgresql
 from .switchover import ACCEPTABLE, NOT_READY, apply_acceptance, choose, interrupted_backup, switchover_verdict
@@ -91,16 +92,6 @@ class Order:
         return bool(self.standbys or self.primary or self.hosts)
 
 
-def _lowered(cluster: ClusterState) -> Iterator[Reason]:
-    for node in cluster.nodes:
-        if node.settings.restart_lowers and cluster.capabilities.streaming and not node.settings.can_lower:
-            yield unsafe(
-                "setting_lowered",
-                f"{', '.join(node.settings.restart_lowers)} would be lower on {node.name} than the value recorded in "
-                "its WAL, and the release on that node would not start it as a standby. Run deploy.yml first.",
-            )
-
-
 def _is_due(node: NodeState, scope: Scope, in_place: str) -> bool:
     everything = scope in (Scope.ALL, Scope.COROSYNC, Scope.REBOOT)
     pending = node.name != in_place if in_place else bool(node.settings.restart_pending)
@@ -139,7 +130,7 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         paused := tuple(node.name for node in cluster.nodes if node.is_standby and node.settings.below_wal)
     ):
         message = f"{', '.join(paused)} has too low limits to replay its WAL, and restarts first. Then run this again."
-        return Order(paused, "", "", judge([safe("limits_too_low", message), *_lowered(cluster)]))
+        return Order(paused, "", "", judge([safe("limits_too_low", message), *lowered_by_restart(cluster)]))
     in_place = (
         primary
         if cluster.capabilities.streaming and cluster.primary and cluster.primary.settings.restart_lowers
@@ -154,7 +145,7 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
     rebooting = [host for host in hosts if host.is_due(scope)]
     due |= {host.name for host in rebooting}
     standbys = [node for node in cluster.others(primary) if node.name in due]
-    reasons = [*_lowered(cluster), *_against_reboots(hosts, scope, accepted)]
+    reasons = [*lowered_by_restart(cluster), *_against_reboots(hosts, scope, accepted)]
     # The proxies' VIP moves only once if its holder is the last.
     nodes = {node.name for node in cluster.nodes}
     others = tuple(host.name for host in sorted(rebooting, key=lambda host: host.holds_vip) if host.name not in nodes)

@@ -13,20 +13,8 @@ from collections.abc import Collection, Iterator
 from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import StoredObjects
-from ..model.settings import HOT_STANDBY_LIMITS, Origin, origins_limit
+from ..model.settings import Origin, origins_limit
 from ..postgres.config.setting_values import integer, word
-
-
-def refuse_lowered(cluster: ClusterState) -> None:
-    """Refuse to lower a limit on a node of an earlier release, where PostgreSQL would not start again as a standby."""
-    for node in cluster.nodes if cluster.capabilities.streaming else ():
-        wanted = HOT_STANDBY_LIMITS | dict(node.settings.wanted)
-        in_wal = node.settings.in_wal.items() if node.settings.wanted and not node.settings.can_lower else ()
-        if lower := [name for name, value in in_wal if (integer(wanted[name]) or 0) < value]:
-            raise PghaError(
-                f"{node.name} has an earlier release of pgha.cluster, which cannot lower {', '.join(lower)}.",
-                next_step="run deploy.yml instead. Nothing was changed.",
-            )
 
 
 def refuse_without_logical(first: NodeState) -> None:

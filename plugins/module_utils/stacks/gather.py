@@ -18,10 +18,10 @@ from pathlib import Path
 from shutil import which
 from typing import Any
 
-from ..common.deploy.releases import PACKAGE, Releases
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import ACTIVE, properties_of, show
 from ..fencing import watchdog
+from ..migrations.lower_limits import can_lower
 from ..migrations.resource_agent import last_synchronous_standby
 from ..model.codes import Code
 from ..model.service import Role
@@ -110,7 +110,7 @@ def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str
     if not config.PATH.exists():
         return {}
     node = config.load()
-    # 0.2.0 has not written it.
+    # The node.json of release 0.2.0 lacks this key, and a deploy reads the vitals before it replaces that file.
     node = replace(node, config_directory=node.config_directory or (expected or {}).get("config_directory") or "")
     return {"vitals": asdict(inspection.inspect(node, str(service.get("role")), thorough=bool(expected)))}
 
@@ -146,7 +146,7 @@ def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
-        found["postgres"]["can_lower"] = (Releases().link / PACKAGE / "postgres/local/limits.py").exists()
+        found["postgres"]["can_lower"] = can_lower()
     found["crm"], cluster, observed = managers.look(params["manager"], name, runner)
     if observed is not None and params["postgres"]:
         found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()

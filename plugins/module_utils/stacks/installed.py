@@ -111,7 +111,7 @@ class Host:
         # A first deploy that has failed before the cluster manager started has fixed nothing yet.
         if not inferred and not (self.root / f"var/lib/pgha-deploy-{node.get('cluster')}.json").exists():
             return {}
-        # 0.1.0 has no node.json.
+        # Release 0.1.0 has no node.json, so there only the inferred stack is known.
         keys = {"pgha_stack": "stack", "pgha_cluster_name": "cluster", "inventory_hostname": "name"}
         return inferred | {name: str(node[key]) for name, key in keys.items() if key in node}
 

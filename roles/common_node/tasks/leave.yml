@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A cluster that an earlier release deployed has neither service.
+# Not every node has all of them, and systemctl fails on a missing unit.
 - name: Find the node's services
   ansible.builtin.find:
     paths: /etc/systemd/system

@@ -15,3 +15,7 @@
 - name: Start the service
   ansible.builtin.import_tasks: service.yml
   tags: [failover_agent_service]
+
+- name: Remove what earlier releases have left
+  ansible.builtin.import_tasks: migrate.yml
+  tags: [failover_agent_service]

@@ -38,7 +38,7 @@ __host_files:
     mode: "0644"
     block: bottom
     content: "{{ host_servers | map(attribute='address') | zip(host_servers | map(attribute='name')) | map('join', ' ') | join('\n') }}"
-  # Earlier releases installed a Python start-up hook, which cached compiled modules.
+  # Earlier releases installed a Python start-up hook, which cached compiled modules. A task of its own would cost every deploy a module run.
   - {path: /usr/local/lib/pgha/python, state: absent}
   - {path: /run/pgha-bytecode, state: absent}
 

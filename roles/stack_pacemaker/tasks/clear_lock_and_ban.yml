@@ -7,7 +7,7 @@
     path: "{{ __stack_pacemaker_state }}/PGSQL.lock"
     state: absent
 
-# With three or more nodes, the resource agent of release 0.2.0 bans a node whose WAL is ahead of the new primary's.
+# With three or more nodes, the resource agent of release 0.2.0 bans a node whose WAL is ahead of the new primary's. A deploy keeps that ban.
 - name: Clear the ban of the resource agent
   ansible.builtin.command:
     argv: [crm_resource, --clear, --resource, postgresql, --node, "{{ inventory_hostname }}"]

@@ -18,7 +18,7 @@
   pgha.cluster.crm_force_promote:
     node: "{{ inventory_hostname }}"
 
-# For a cluster that still has the resource agent of release 0.2.0, whose constraints require it.
+# A failover cannot wait for a deploy, and the constraints of release 0.2.0 require this attribute.
 - name: Mark the node's CIB as current
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"

@@ -20,9 +20,8 @@
           {{ inventory_hostname }} is not streaming from the primary after {{ stack_pacemaker_wait_seconds }} seconds. Check its server log.
           If it needs WAL that the primary has removed, clone it: rebuild_standby.yml -e pgha_target={{ inventory_hostname }} -e pgha_rebuild=clone
 
-# The resource agent of release 0.2.0 sets no priority, and keeps only one standby synchronous.
 - name: Wait for the admission
   ansible.builtin.include_tasks: wait_for_standby.yml
   vars:
     __stack_pacemaker_standby: "{{ inventory_hostname }}"
-  when: not ansible_check_mode and 'pgha-priority' in __stack_pacemaker_standby_state.node_attributes[inventory_hostname]
+  when: not ansible_check_mode

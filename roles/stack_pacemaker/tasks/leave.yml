@@ -14,10 +14,6 @@
     enabled: false
   loop: "{{ ['pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if pgha_topology.vote else []) + ['corosync'] }}"
 
-- name: Remove the services of earlier releases
-  pgha.cluster._pgsql_record:
-    state: cleaned
-
 - name: Wait until PostgreSQL has stopped
   pgha.cluster.postgres_info:
     data_directory: "{{ postgresql_data_directory }}"

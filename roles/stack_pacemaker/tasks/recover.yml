@@ -30,7 +30,7 @@
     group: postgres
     mode: "0600"
 
-# A cluster that an earlier release deployed does not have it.
+# A failover cannot wait for a deploy, and release 0.1.0 has not installed it.
 - name: Check for pgha-start-permit
   ansible.builtin.stat:
     path: /usr/local/sbin/pgha-start-permit

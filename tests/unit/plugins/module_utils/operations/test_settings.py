@@ -9,11 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations.lower_limits import refuse_lowered
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import plan
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.settings import (
-    refuse_lowered,
-    refuse_without_logical,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.settings import refuse_without_logical
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import DEFAULT
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
