@@ -14,10 +14,10 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
-from ..postgres.config import inherited, private_instance
+from ..postgres.config import private_instance
 from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked
-from ..postgres.rebuild.pgdata_swap import put_in_place
+from ..postgres.rebuild.pgdata_swap import put_backup_in_place
 from ..runtime.progress import ProgressFile
 from .config import BackupConfig
 from .isolation import isolate
@@ -44,11 +44,6 @@ def _prepare(own: Path) -> list[str]:
     return [*lines, *(f"In the database {database}, {warning}." for (database,) in differing)]
 
 
-def _put_in_place(config: BackupConfig) -> None:
-    inherited.restore(pgdata.beside(config.data, "checked"), Path(config.config_directory))
-    put_in_place(config.data)
-
-
 def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> list[str]:
     """Fill the empty data directory. The options of the source's repository do not stay on the node.
 
@@ -56,7 +51,7 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
     """
     with locked(config.data) as log, tempfile.TemporaryDirectory(prefix="pgha-") as directory:
         if pgdata.target(config.data, config.binaries).unfinished:
-            _put_in_place(config)
+            put_backup_in_place(config.data, Path(config.config_directory))
             return ["The copy of an interrupted run was completed."]
         if not pgdata.is_placeholder(config.data):
             raise PghaError(f"{config.data} is not empty. It was not changed.")
@@ -67,5 +62,5 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
         tool.require_version(pgdata.major_version(config.binaries))
         planned = plan(config, tool, target)
         _timeline, lines = recover_beside(config, tool, planned, _prepare, ProgressFile(Path(log.name)))
-        _put_in_place(config)
+        put_backup_in_place(config.data, Path(config.config_directory))
     return [*lines, *[f"{planned.backups[0].label} has pages with BAD CHECKSUMS."] * planned.backups[0].damaged]

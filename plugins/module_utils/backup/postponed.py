@@ -19,6 +19,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..common.text.sql import literal
+from ..postgres.config.configured import OF_ROLE
 from .database import Database
 from .selection import Object, said
 
@@ -29,12 +30,11 @@ FROM pg_settings AS s
 WHERE lower(name) IN ('timezone', 'datestyle', 'intervalstyle', 'extra_float_digits', 'bytea_output', 'search_path')
 """
 """Those that change a result, and that our sessions pin or that the role postgres may have set."""
-OWN_SETTINGS = """
-SELECT lower(name), value FROM pg_db_role_setting, pg_options_to_table(setconfig) AS setting (name, value)
-WHERE setrole IN (0, %s) AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-    AND name ~* '^(lc_(monetary|numeric|time)|default_text_search_config|timezone.*|(date|interval)style|xmlbinary|'
+OWN_SETTINGS = f"""
+SELECT lower(name), value FROM {OF_ROLE.format(role="%s")}
+WHERE name ~* '^(lc_(monetary|numeric|time)|default_text_search_config|timezone.*|(date|interval)style|xmlbinary|'
     'extra_float_digits|bytea_output|search_path|.*[.].*)$'
-ORDER BY setrole <> 0, setdatabase <> 0
+ORDER BY rank
 """
 PARENTS = "SELECT inhrelid, inhparent, inhparent::regclass::text FROM pg_inherits ORDER BY inhseqno"
 COLUMNS = """

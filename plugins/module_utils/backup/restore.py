@@ -26,11 +26,11 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..postgres import pgdata
-from ..postgres.config import inherited, private_instance
+from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked, seal, utc_stamp
-from ..postgres.rebuild.pgdata_swap import put_in_place
+from ..postgres.rebuild.pgdata_swap import put_backup_in_place, put_in_place
 from ..runtime.records import stored, write_json
 from . import half_done, restore_points
 from .catalog import BackupSet
@@ -232,8 +232,10 @@ def advance(config: BackupConfig, phase: str) -> list[str]:
             # New servers hold an empty cluster. The others keep the settings that they have now.
             control = pgdata.control(config.data, config.binaries)
             if control is None or control.system_identifier != journal["system_identifier"]:
-                inherited.restore(pgdata.beside(config.data, "checked"), Path(config.config_directory))
-            if old := put_in_place(config.data):
+                old = put_backup_in_place(config.data, Path(config.config_directory))
+            else:
+                old = put_in_place(config.data)
+            if old:
                 lines.append(f"The previous data is in {old}. Delete it when you no longer need it.")
     _record(config, phase=phase)
     return lines

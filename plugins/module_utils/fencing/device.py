@@ -228,9 +228,10 @@ def _snmp_files(device: Device, directory: str) -> Iterator[dict[str, str]]:
     yield {"path": own, "mode": "0600", "content": "".join(f'{_SNMP_SECRETS[key]} "{quoted[key]}"\n' for key in quoted)}
     # net-snmp takes only a directory, and fencing must not depend on a disk with room for one.
     yield {"path": f"{directory}/snmp.conf", "mode": "0600", "content": "includeFile /proc/self/fd/3\n"}
+    drop = _DROP.format(condition=f'[ "$count" -gt 1 ] && [ "$2" = {_PLACEHOLDER} ]')
     for name in _SNMP_PROGRAMS:
         program = shlex.quote(device.options.get(f"{name}_path", f"/usr/bin/{name}"))
-        wrapper = _SNMP.format(placeholder=_PLACEHOLDER, directory=directory, program=program, own=own)
+        wrapper = _SNMP.format(drop=drop, directory=directory, program=program, own=own)
         yield {"path": f"{directory}/{device.name}.{name}", "mode": "0700", "content": wrapper}
 
 
@@ -249,7 +250,7 @@ def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmito
                     "that IPMI allows.",
                     next_step="set a shorter password on the BMC",
                 )
-            program = _IPMITOOL.format(secret=secret, ipmitool=ipmitool)
+            program = _IPMITOOL.format(drop=_DROP.format(condition='[ "$1" = "-P" ]'), secret=secret, ipmitool=ipmitool)
             placed.append({"path": f"{directory}/{device.name}.ipmitool", "mode": "0700", "content": program})
         else:
             script = f"#!/bin/sh\nexec cat {secret}\n"
@@ -257,13 +258,9 @@ def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmito
     return placed
 
 
-_IPMITOOL = """#!/bin/sh
-# Managed by pgha.cluster. Wraps ipmitool, because the fence agent would pass the password on the command line,
-# where every user can read it. The fence agent has no password and passes an empty one; ipmitool reads the real
-# one from a file.
-count=$#
+_DROP = """count=$#
 while [ "$count" -gt 0 ]; do
-    if [ "$1" = "-P" ]; then
+    if {condition}; then
         shift 2
         count=$((count - 2))
     else
@@ -271,23 +268,20 @@ while [ "$count" -gt 0 ]; do
         shift
         count=$((count - 1))
     fi
-done
+done"""
+"""Removes from the arguments each option, with its value, that meets the condition."""
+
+_IPMITOOL = """#!/bin/sh
+# Managed by pgha.cluster. Wraps ipmitool, because the fence agent would pass the password on the command line,
+# where every user can read it. The fence agent has no password and passes an empty one; ipmitool reads the real
+# one from a file.
+{drop}
 exec {ipmitool} -f {secret} "$@"
 """
 
 _SNMP = """#!/bin/sh
 # Managed by pgha.cluster. Wraps net-snmp, because the fence agent would pass the secrets on the command line, where
 # every user can read them. This drops each option whose value is the placeholder, and supplies a file instead.
-count=$#
-while [ "$count" -gt 0 ]; do
-    if [ "$count" -gt 1 ] && [ "$2" = {placeholder} ]; then
-        shift 2
-        count=$((count - 2))
-    else
-        set -- "$@" "$1"
-        shift
-        count=$((count - 1))
-    fi
-done
+{drop}
 SNMPCONFPATH=/etc/snmp:{directory} exec {program} "$@" 3<{own}
 """

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from . import gate
+from ..postgres.config.configured import OF_ROLE
 from .side import Side
 
 PROBES = {
@@ -33,9 +33,7 @@ EFFECTIVE = f"""
 SELECT DISTINCT ON (lower(name)) lower(name), value, rank > 1 FROM (
     SELECT name, boot_val, 0, 0 FROM pg_settings WHERE name !~ '[.]'
     UNION ALL SELECT name, setting, 1, seqno FROM pg_file_settings WHERE applied
-    UNION ALL SELECT name, value, 2 + (setdatabase <> 0)::int + 2 * (setrole <> 0)::int, 0
-    FROM pg_db_role_setting, pg_options_to_table(setconfig) AS setting (name, value)
-    WHERE setdatabase IN (0, {gate.THIS_DATABASE}) AND setrole IN (0, %s)) AS given (name, value, rank, line)
+    UNION ALL SELECT name, value, 2 + rank, 0 FROM {OF_ROLE.format(role="%s")}) AS given (name, value, rank, line)
 WHERE lower(name) = ANY (%s::text[]) OR name ~ '[.]'
 ORDER BY lower(name), rank DESC, line DESC"""
 """Also the application's own settings, and whether the value is that of a role or database."""

@@ -24,10 +24,9 @@ from ..backup.target import Target
 from ..common.errors import PghaError
 from ..common.runner import Completed, run
 from ..postgres import pgdata
-from ..postgres.config import inherited
 from ..postgres.model import Lsn
 from ..postgres.rebuild.clone import links, locked, seal, utc_stamp
-from ..postgres.rebuild.pgdata_swap import put_in_place, relink
+from ..postgres.rebuild.pgdata_swap import put_backup_in_place, relink
 from ..postgres.wal.wal_files import start_of
 from ..runtime.progress import ProgressFile
 from .config import SiteConfig
@@ -116,6 +115,5 @@ class Repository(PgBackRest):
                 )
             origin = {"stamp": utc_stamp(), "source": self.stanza, "system_identifier": catalog.system_identifier}
             label = "the backup of an interrupted run" if target.unfinished else self._restore(origin, log)
-            inherited.restore(pgdata.beside(data, "checked"), Path(self._config.config_directory))
-            put_in_place(data)
+            put_backup_in_place(data, Path(self._config.config_directory))
         return f"restored {label}"

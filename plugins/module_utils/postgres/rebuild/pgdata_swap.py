@@ -21,6 +21,7 @@ from typing import Any
 from ...common.errors import PghaError
 from ...common.files import exchange, sync
 from ...runtime.records import write_json
+from ..config import inherited
 from ..pgdata import beside, in_service, in_use, is_placeholder, record
 from ..wal import wal_directory
 from .clone import TABLESPACE_COPY, links
@@ -125,6 +126,12 @@ def _place_wal(data_directory: Path, old: Path, journal: dict[str, Any]) -> None
     sync(directory)
     if (data_directory / "pg_wal").is_symlink():
         relink(data_directory / "pg_wal", directory)
+
+
+def put_backup_in_place(data_directory: Path, config_directory: Path) -> str:
+    """Like :func:`put_in_place`, for the backup of another server, whose settings this node inherits."""
+    inherited.restore(beside(data_directory, "checked"), config_directory)
+    return put_in_place(data_directory)
 
 
 def put_in_place(data_directory: Path) -> str:
