@@ -81,6 +81,9 @@ def test_only_the_tables_whose_checks_may_answer_differently_are_read():
         said = []
         assert not [*row_checks.failures(source, "shop", said.append)]
         assert said == ["shop: checking the rows of public.sound"]
+        # The apply worker gets this time zone too.
+        pair.old.sql("ALTER DATABASE shop RESET timezone; ALTER ROLE ALL SET timezone = 'Asia/Tokyo'")
+        assert not [*row_checks.failures(source, "shop", said.append)]
 
 
 def test_what_only_the_move_itself_shows_is_named():
