@@ -73,7 +73,7 @@ ORDER BY 1, what"""
 """Each table, its bare name and a made-up row; then an object, and the condition under which a row breaks it."""
 DATABASE_SETTINGS = f"""
 SELECT set_config(name, value, true) FROM {OF_ROLE.format(role=0)}
-WHERE rank = 1 AND name ~* '^timezone$|[.]';"""
+WHERE name ~* '^timezone$|[.]' ORDER BY rank;"""
 """Those that the apply worker has, and that a check may read."""
 AS_THE_COPY = f"SET TRANSACTION READ ONLY; SET LOCAL constraint_exclusion = off; {DATABASE_SETTINGS}"
 
