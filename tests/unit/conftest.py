@@ -8,6 +8,7 @@ import subprocess
 # Its import runs ldconfig, and Ansible's first error would import it in the middle of a test.
 import ansible.utils.display  # noqa: F401
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.lab import gateway, image
 
 
 @pytest.fixture(autouse=True)
@@ -17,3 +18,10 @@ def _no_programs(monkeypatch):
 
     monkeypatch.setattr(subprocess.Popen, "_execute_child", refuse)
     monkeypatch.setattr("os.fork", refuse)
+
+
+@pytest.fixture(autouse=True)
+def _own_lab_locks(monkeypatch, tmp_path_factory):
+    """A lab on this machine holds the real lock for as long as it builds an image."""
+    for module in (gateway, image):
+        monkeypatch.setattr(module, "LOCKS", tmp_path_factory.getbasetemp())

@@ -68,7 +68,9 @@ class Node:
 
 
 @pytest.fixture(name="node")
-def _node(tmp_path):
+def _node(tmp_path, monkeypatch):
+    # The state is written hundreds of times in each test; on a node it is in /run.
+    monkeypatch.setattr("os.fsync", lambda _descriptor: None)
     node = Node(tmp_path)
     assert node.after(30).role == "primary"
     return node
