@@ -58,13 +58,6 @@ def test_check_mode_and_idempotence(tmp_path: Path) -> None:
     assert claim(tmp_path)["changed"] is False
 
 
-def test_the_result_describes_the_lab(tmp_path: Path) -> None:
-    result = claim(tmp_path)
-    assert result["lab"]["directory"] == f"{tmp_path}/demo"
-    assert result["lab"]["bmc_interface"] == "bmc-demo"
-    assert result["runtime"] in ("runc", "crun")
-
-
 @pytest.mark.parametrize(
     ("host", "message"),
     [

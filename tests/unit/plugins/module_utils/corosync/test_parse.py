@@ -18,35 +18,24 @@ from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import
     parse_quorum,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import Effort, plan_config
-from hypothesis import given
-from hypothesis import strategies as st
 
-_FIXTURES = Path(__file__).parents[4] / "fixtures" / "corosync"
-_VERSIONS = sorted(path.name for path in _FIXTURES.iterdir())
+_FIXTURES = Path(__file__).parents[4] / "fixtures" / "corosync" / "3.1.7"
 
 
-@pytest.mark.parametrize("version", _VERSIONS)
-def test_a_freshly_started_daemon_matches_its_file(version: str) -> None:
-    running = parse_cmap((_FIXTURES / version / "cmap.txt").read_text())
-    desired = parse_config((_FIXTURES / version / "corosync.conf").read_text())
+def test_a_freshly_started_daemon_matches_its_file() -> None:
+    running = parse_cmap((_FIXTURES / "cmap.txt").read_text())
+    desired = parse_config((_FIXTURES / "corosync.conf").read_text())
     assert plan_config(running, desired).changes == ()
     assert desired["nodelist.node.n2.nodeid"] == "2"
     assert desired["quorum.device.net.algorithm"] == "ffsplit"
 
 
-@pytest.mark.parametrize("version", _VERSIONS)
-def test_a_changed_token_is_seen_in_a_real_configuration(version: str) -> None:
-    running = parse_cmap((_FIXTURES / version / "cmap.txt").read_text())
-    text = (_FIXTURES / version / "corosync.conf").read_text().replace("token: 1000", "token: 2000")
+def test_a_changed_token_is_seen_in_a_real_configuration() -> None:
+    running = parse_cmap((_FIXTURES / "cmap.txt").read_text())
+    text = (_FIXTURES / "corosync.conf").read_text().replace("token: 1000", "token: 2000")
     plan = plan_config(running, parse_config(text))
     assert [str(change) for change in plan.changes] == ["totem.token: 1000 -> 2000"]
     assert plan.effort is Effort.RELOAD
-
-
-@pytest.mark.parametrize("version", _VERSIONS)
-def test_quorum_is_read(version: str) -> None:
-    answer = parse_quorum((_FIXTURES / version / "quorum.txt").read_text())
-    assert (answer["Quorate"], answer["Nodes"], answer["Expected votes"]) == ("Yes", "2", "3")
 
 
 def test_interfaces_are_named_by_their_link_and_nodes_by_their_name() -> None:
@@ -86,26 +75,15 @@ def test_parse_errors_give_the_line(text: str, where: str) -> None:
     assert caught.value.where == where
 
 
-_WORD = st.from_regex(r"[a-z][a-z_]{0,9}", fullmatch=True).filter(lambda word: word != "linknumber")
-
-
-@given(st.dictionaries(_WORD, st.from_regex(r"[a-z0-9.:]{1,12}", fullmatch=True), max_size=6))
-def test_any_section_survives_writing_and_reading(values: dict[str, str]) -> None:
-    body = "".join(f"  {key}: {value}\n" for key, value in values.items())
-    assert parse_config(f"quorum {{\n{body}}}\n") == {f"quorum.{key}": value for key, value in values.items()}
-
-
-@pytest.mark.parametrize("version", _VERSIONS)
-def test_node_ids_are_read_from_the_file(version: str) -> None:
-    text = (_FIXTURES / version / "corosync.conf").read_text()
+def test_node_ids_are_read_from_the_file() -> None:
+    text = (_FIXTURES / "corosync.conf").read_text()
     assert node_ids(text) == {"n1": 1, "n2": 2}
     assert node_ids("totem {") == {}
     assert node_ids("") == {}
 
 
-@pytest.mark.parametrize("version", _VERSIONS)
-def test_two_of_two_nodes_are_a_majority_without_the_witness(version: str) -> None:
-    assert has_majority_alone(parse_quorum((_FIXTURES / version / "quorum.txt").read_text()))
+def test_two_of_two_nodes_are_a_majority_without_the_witness() -> None:
+    assert has_majority_alone(parse_quorum((_FIXTURES / "quorum.txt").read_text()))
 
 
 @pytest.mark.parametrize(

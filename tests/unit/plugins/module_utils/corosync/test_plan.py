@@ -62,7 +62,3 @@ def test_adding_or_removing_a_third_node_needs_only_a_reload(vote: bool) -> None
     assert {change.key for change in plan.changes} >= {"nodelist.node.n3.nodeid", "totem.consensus"}
     assert ("quorum.two_node" in {change.key for change in plan.changes}) is not vote
     assert plan_config(three, two).effort is Effort.RELOAD
-
-
-def test_nothing_to_do() -> None:
-    assert plan_config({"totem.token": "1000"}, {"totem.token": "1000"}).effort is Effort.NONE

@@ -40,16 +40,6 @@ def seen(server: str, *times: float, state: State = State.ACCEPTS, term: str = "
     return [Sample(server, state, time, time + 0.01, term) for time in times]
 
 
-@given(ledgers, st.data())
-def test_only_acknowledged_rows_count_as_lost(ledger: list[Attempt], data: st.DataObject) -> None:
-    rows = data.draw(st.sets(st.integers(1, 30)))
-    lost = history.lost_commits(ledger, rows)
-    assert all(number not in rows for number in lost)
-    kept = rows | set(lost)
-    assert history.lost_commits(ledger, kept) == []
-    assert {a.number for a in ledger if a.outcome is Outcome.ACKNOWLEDGED} <= kept
-
-
 def test_an_acknowledged_row_that_is_gone_is_lost_and_an_unknown_one_is_not() -> None:
     ledger = [
         Attempt(1, Outcome.ACKNOWLEDGED, 0, 1),

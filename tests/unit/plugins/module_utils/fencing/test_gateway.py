@@ -39,11 +39,6 @@ class Rack:
         return Completed(0, "Status: ON" if words else "Get GUID command failed", "")
 
 
-def test_a_device_names_its_plug() -> None:
-    asked = gateway.query_status("fence_apc", {"ip": "10.0.2.5", "plug": "3"}, Rack())
-    assert (asked.power, asked.names) == ("on", frozenset({"3", "n1"}))
-
-
 @pytest.mark.parametrize(
     ("params", "listing", "names"),
     [

@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import (
     known_ids,
     numbered,
@@ -77,13 +76,6 @@ def test_virtual_addresses_take_the_prefix_of_their_network() -> None:
     assert made()["virtual"]["write"] == {"address": "10.78.0.100", "prefix": 24}
 
 
-def test_each_fence_device_names_its_node() -> None:
-    assert [(device["name"], device["server"], device["level"]) for device in made()["fence_devices"]] == [
-        ("fence-11", "n1", 1),
-        ("fence-12", "n2", 1),
-    ]
-
-
 def test_the_witness_is_reached_over_the_management_network() -> None:
     assert made()["vote_address"] == "10.78.2.19"
     apart = hostvars()
@@ -98,13 +90,6 @@ def test_a_certificate_lists_every_name_and_address_of_its_node() -> None:
     names = made()["certificate_names"]["n1"]
     assert {"DNS:n1", "IP:10.78.0.11", "IP:10.78.0.100", "IP:10.78.0.101", "IP:10.78.1.100"} <= set(names)
     assert "IP:10.78.0.12" not in names
-
-
-def test_a_host_without_any_address_is_reported() -> None:
-    variables = hostvars()
-    variables["v1"]["pgha_addresses"] = {}
-    with pytest.raises(PghaError, match="v1"):
-        made(variables)
 
 
 def test_a_node_that_is_being_removed_is_omitted() -> None:

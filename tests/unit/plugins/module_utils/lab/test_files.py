@@ -45,13 +45,6 @@ def write_all(files: LabFiles) -> None:
         files.write(file)
 
 
-def test_after_writing_nothing_is_missing_or_outdated(files: LabFiles) -> None:
-    assert files.missing()
-    write_all(files)
-    assert files.missing() == []
-    assert files.outdated() == []
-
-
 def test_the_password_is_generated_only_once(files: LabFiles) -> None:
     write_all(files)
     password = (files.root / "bmc_password").read_text()

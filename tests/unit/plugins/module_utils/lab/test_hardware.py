@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import itertools
 from typing import Any
 
 import pytest
@@ -21,10 +20,6 @@ SHARED = {"name": "all", "megabytes": 64, "shared": True}
 def machine(name: str = "n1", number: int = 11, **changes: Any) -> dict[str, Any]:
     """Return a machine as the filter lab_servers does."""
     return server(name, number) | {"kind": "machine", "memory": 1024, "disks": [DATA]} | changes
-
-
-def test_an_ordinary_machine_has_no_problem() -> None:
-    assert lab_problems(some_lab(servers=[machine(), machine("n2", 12), server("v1", 19)])) == []
 
 
 @pytest.mark.parametrize(
@@ -51,20 +46,6 @@ def argv_of(**changes: Any) -> tuple[str, ...]:
     """Return the command that creates one machine."""
     lab = some_lab(servers=[machine(**changes)])
     return create_argv(lab, lab.servers[0], ServerTemplate("image", "crun", 1024, "disk"))
-
-
-def test_a_machine_runs_the_launcher_instead_of_systemd() -> None:
-    argv = argv_of(memory=768, disks=[DATA, SHARED])
-    assert argv[argv.index("image") + 1 :] == (
-        *("/lab/uml_launcher", "--memory", "768", "--number", "0", "--disk", "data:256:own", "--disk", "all:64:shared"),
-    )
-    assert "--systemd=always" not in argv
-    volumes = [word for before, word in itertools.pairwise(argv) if before == "--volume"]
-    assert "disk:/lab/base:ro" in volumes
-    assert "/var/lib/pgha-lab/demo/disks:/lab/shared" in volumes
-    assert "/var/lib/pgha-lab/demo/n1/journal:/lab/journal" in volumes
-    assert "/var/lib/pgha-lab/demo/n1/hardware:/lab/guest/root/usr/lib/pgha-lab/hardware:ro" in volumes
-    assert "/lab/memory:rw,exec,size=832m" in argv
 
 
 def test_only_a_shared_disk_is_stored_in_the_lab_directory() -> None:

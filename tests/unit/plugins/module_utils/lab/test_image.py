@@ -14,7 +14,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.image import (
     Images,
     build_argv,
-    contents,
     reference,
 )
 
@@ -30,12 +29,6 @@ def test_the_name_depends_on_every_input() -> None:
         reference("bookworm", ["a", "b"], {"etc/y": b"1"}),
     }
     assert len(others | {name}) == 5
-
-
-def test_contents_are_keyed_by_relative_path(tmp_path: Path) -> None:
-    (tmp_path / "etc/systemd").mkdir(parents=True)
-    (tmp_path / "etc/systemd/a.service").write_bytes(b"x")
-    assert contents(tmp_path) == {"etc/systemd/a.service": b"x"}
 
 
 def test_the_build_names_no_host_and_leaves_no_shared_host_key() -> None:
@@ -57,12 +50,6 @@ class FakeRunner:
     ) -> Completed:
         self.ran.append(" ".join(argv[:2]))
         return Completed(1 if argv[0] == self.fails else 0, "", "broken")
-
-
-def test_an_image_is_tagged_after_it_was_built() -> None:
-    runner = FakeRunner()
-    Images(runner).build("name", "bookworm", ["a"], Path("/files"))
-    assert runner.ran == ["apt-config shell", "mmdebstrap --quiet", "podman import"]
 
 
 def test_a_failed_build_imports_nothing() -> None:

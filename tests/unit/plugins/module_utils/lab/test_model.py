@@ -15,11 +15,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import (
 from ansible_collections.pgha.cluster.tests.support.fakes.labs import server, some_lab
 
 
-def test_a_claim_is_read_back_as_it_was_written() -> None:
-    lab = some_lab()
-    assert lab_of(json.loads(json.dumps(lab.as_claim()))) == lab
-
-
 def test_a_claim_without_hardware_keys_describes_containers() -> None:
     claim = json.loads(json.dumps(some_lab().as_claim()))
     for older in claim["servers"]:

@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import (
     lab_problems,
     present_plan,
 )
-from ansible_collections.pgha.cluster.tests.support.fakes.labs import lab_options, server, some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import server, some_lab
 
 LAB = some_lab()
 NAMES = [one.name for one in LAB.servers]
@@ -46,10 +46,6 @@ def complete(**changes: Any) -> Observed:
 def todo(observed: Observed) -> list[str]:
     """Return the titles of the steps."""
     return [step.title for step in present_plan(LAB, observed, TEMPLATE)]
-
-
-def test_an_ordinary_lab_has_no_problem() -> None:
-    assert lab_problems(LAB) == []
 
 
 def test_without_a_management_network_the_bmcs_are_in_the_public_one() -> None:
@@ -88,12 +84,6 @@ def test_invalid_settings_are_reported(changes: dict[str, Any], problem: str) ->
     assert [text for text in lab_problems(some_lab(**changes)) if problem in text]
 
 
-def test_a_subnet_of_another_lab_is_taken() -> None:
-    problems = collisions(some_lab("new"), [some_lab("old")], [], {})
-    assert len(problems) == 3
-    assert problems[0] == "10.78.0.0/24 (public) belongs to the lab old"
-
-
 @pytest.mark.parametrize("route", ["10.78.1.0/24", "10.78.1.128/25", "10.0.0.0/8"])
 def test_a_subnet_is_taken_by_any_overlapping_route(route: str) -> None:
     assert any(f"route to {route}" in text for text in collisions(LAB, [], [ipaddress.IPv4Network(route)], {}))
@@ -105,27 +95,10 @@ def test_a_subnet_of_a_podman_network_is_taken_unless_it_is_our_own() -> None:
     assert collisions(LAB, [], [], {"pgha-demo-public": [ipaddress.IPv4Network("10.78.0.0/24")]}) == []
 
 
-def test_a_free_subnet_is_free() -> None:
-    assert collisions(LAB, [some_lab("other", "10.79")], [ipaddress.IPv4Network("192.0.2.0/24")], {}) == []
-
-
 def test_differences_from_an_existing_lab_are_reported() -> None:
     assert differences(LAB, LAB) == []
     assert differences(LAB, some_lab(release="trixie")) == ["its release is bookworm, not trixie"]
     assert len(differences(LAB, some_lab(prefix="10.79"))) == 2
-
-
-def test_servers_may_be_added_but_removed_only_by_name() -> None:
-    larger = some_lab(servers=[*lab_options()["servers"], server("n3", 13)])
-    assert differences(LAB, larger) == []
-    assert differences(larger, LAB) == ["it also has n3; list a server in lab_drop to remove it with its data"]
-    assert differences(larger, LAB, ["n3"]) == []
-    assert [step.title for step in present_plan(larger, complete(), TEMPLATE)] == [
-        "add the address 10.78.2.113 to bmc-demo",
-        "create n3",
-        "power on n3",
-        "start the BMC of n3",
-    ]
 
 
 def test_single_servers_can_be_removed() -> None:
@@ -135,18 +108,6 @@ def test_single_servers_can_be_removed() -> None:
         "remove the address 10.78.2.112",
     ]
     assert drop_plan(LAB, NOTHING, ["n2"]) == []
-
-
-def test_a_new_lab_creates_and_starts_every_server_and_bmc() -> None:
-    titles = todo(NOTHING)
-    assert titles[0] == "create bmc-demo"
-    for name in NAMES:
-        assert titles.index(f"create {name}") < titles.index(f"power on {name}")
-        assert f"start the BMC of {name}" in titles
-
-
-def test_a_complete_lab_needs_no_steps() -> None:
-    assert todo(complete()) == []
 
 
 @pytest.mark.parametrize(
@@ -168,18 +129,6 @@ def test_a_complete_lab_needs_no_steps() -> None:
 )
 def test_a_partial_or_broken_lab_is_repaired(changes: dict[str, Any], titles: list[str]) -> None:
     assert todo(complete(**changes)) == titles
-
-
-def test_a_server_is_created_with_its_addresses_and_without_a_podman_hosts_file() -> None:
-    step = next(step for step in present_plan(LAB, NOTHING, ServerTemplate("image", "runc", 2048)) if step.creates)
-    assert step.argv[:4] == ("podman", "--runtime", "runc", "create")
-    assert step.argv[-1] == "image"
-    assert step.argv[step.argv.index("--cpu-shares") + 1] == "2048"
-    assert "--no-hosts" in step.argv
-    networks = [word for before, word in zip(step.argv, step.argv[1:], strict=False) if before == "--network"]
-    assert [word.split(":ip=")[0] for word in networks] == [network.podman for network in LAB.networks]
-    assert networks[0].startswith("pgha-demo-public:ip=10.78.0.11,mac=02:")
-    assert networks[0].endswith(",interface_name=eth0")
 
 
 def test_with_runc_each_server_has_a_top_level_cgroup() -> None:

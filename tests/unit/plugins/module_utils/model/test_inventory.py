@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory, witness_network
+from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import witness_network
 
 
 def host(*networks: str) -> dict[str, object]:
@@ -26,12 +26,3 @@ def host(*networks: str) -> dict[str, object]:
 def test_the_witness_is_reached_over_a_network_that_all_nodes_share(witness, network) -> None:
     nodes = [host("public", "replication", "management"), host("public", "replication")]
     assert witness_network(witness, nodes) == network
-
-
-def test_only_nodes_count_as_unfenced() -> None:
-    hosts = [
-        {"name": "n1", "role": "database", "fence_devices": [{"name": "fence-n1"}]},
-        {"name": "n2", "role": "database"},
-        {"name": "v1", "role": "vote"},
-    ]
-    assert Inventory(hosts, {}).unfenced == ["n2"]

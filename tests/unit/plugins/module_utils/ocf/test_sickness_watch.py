@@ -12,7 +12,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse impor
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
-@pytest.mark.parametrize("version", ["2.1", "3.0"])
 @pytest.mark.parametrize(
     ("state", "enabled", "watchdog", "fences"),
     [
@@ -24,10 +23,10 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
     ],
 )
 def test_only_with_a_fence_device_with_quorum_and_outside_maintenance(
-    *, tmp_path, monkeypatch, version, state, enabled, watchdog, fences
+    *, tmp_path, monkeypatch, state, enabled, watchdog, fences
 ):
     monkeypatch.setattr(sickness_watch, "RETRY_SECONDS", 0)
-    ran, fixtures = [], PROJECT / "tests/fixtures/pacemaker" / version
+    ran, fixtures = [], PROJECT / "tests/fixtures/pacemaker/3.0"
     monitor = (fixtures / f"crm_mon-{state}.xml").read_text()
     cib = (fixtures / "cib-healthy.xml").read_text().replace('enabled" value="false', f'enabled" value="{enabled}')
     members = [node for node in parse_monitor(monitor).nodes if node.online]

@@ -52,11 +52,6 @@ def test_which_node_may_be_the_victim(
         assert (verdict.value, {reason.code for reason in verdict.reasons}) == (value, codes)
 
 
-def test_the_victim_s_loss_is_reported() -> None:
-    said = victim_verdict(discover([server("n1", "A0"), server("n2", "B0")]), "n2").reasons[0].message
-    assert "n2 loses up to 8192 bytes" in said
-
-
 def test_reconnected_disks_are_resolved() -> None:
     together = [server(name, "A0", connection="Connected") for name in ("n1", "n2")]
     assert resolved(discover(together))

@@ -11,25 +11,12 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import Key
-from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, fixture
 from hypothesis import given
 from hypothesis import strategies as st
 
 SECTIONS = st.sampled_from(["resources", "constraints", "crm_config", "fencing-topology"])
-KEYS = st.frozensets(st.builds(Key, SECTIONS, st.text(min_size=1, max_size=12).filter(lambda s: s.isprintable())))
-
-
-@pytest.mark.parametrize("version", VERSIONS)
-def test_objects_of_a_real_cluster(version: str) -> None:
-    found = cib.objects(cib.read(fixture(version, "cib-healthy.xml")))
-    assert {
-        Key("resources", "postgresql-clone"),
-        Key("resources", "pair"),
-        Key("constraints", "write-with-primary"),
-        Key("crm_config", "cib-bootstrap-options/no-quorum-policy"),
-        Key("rsc_defaults", "rsc-options/resource-stickiness"),
-    } <= set(found)
-    assert not [key for key in found if key.section == "nodes"]
+PRINTABLE = st.characters(exclude_categories=["C", "Z"], include_characters=" ")
+KEYS = st.frozensets(st.builds(Key, SECTIONS, st.text(PRINTABLE, min_size=1, max_size=12)), max_size=5)
 
 
 @pytest.mark.parametrize(

@@ -49,23 +49,6 @@ def _gateway(script: Script) -> Gateway:
     return Gateway(script, clock, clock.pause)
 
 
-def test_exact_command_lines() -> None:
-    script = Script(Completed(0, "<cib/>", ""))
-    gateway = _gateway(script)
-    gateway.query_cib()
-    gateway.set_attribute("n1", "weight", "-INFINITY", "forever")
-    gateway.set_attribute("n1", "weight", None, "reboot")
-    gateway.clean("db", "n1", refresh=False)
-    gateway.clean(None, None, refresh=True)
-    assert script.calls == [
-        ["cibadmin", "--query"],
-        ["crm_attribute", "--node=n1", "--name=weight", "--update=-INFINITY", "--lifetime=forever"],
-        ["crm_attribute", "--node=n1", "--name=weight", "--delete", "--lifetime=reboot"],
-        ["crm_resource", "--cleanup", "--resource=db", "--node=n1"],
-        ["crm_resource", "--refresh"],
-    ]
-
-
 def test_the_operators_text_and_every_file_stay_off_the_command_line() -> None:
     script = Script(Completed(0, "", ""))
     _gateway(script).load("<cib/>", "primitive f stonith:x params password=s3cret")

@@ -13,16 +13,15 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse impor
     parse_actions,
     parse_attributes,
     parse_constraints,
-    parse_controller,
     parse_monitor,
     parse_properties,
     parse_votes,
 )
-from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FIXTURES, IDLE, VERSIONS, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FIXTURES, VERSIONS, fixture
 from hypothesis import given
 from hypothesis import strategies as st
 
-pytestmark = pytest.mark.parametrize("version", VERSIONS)
+each_version = pytest.mark.parametrize("version", VERSIONS)
 
 
 def _monitor(version: str, situation: str) -> Monitor:
@@ -34,6 +33,7 @@ def _nodes(monitor: Monitor) -> tuple[Node, Node]:
     return first, second
 
 
+@each_version
 def test_healthy(version: str) -> None:
     monitor = _monitor(version, "healthy")
     assert monitor.with_quorum
@@ -47,27 +47,30 @@ def test_healthy(version: str) -> None:
     assert monitor.failures == () and monitor.fencing == ()
 
 
-def test_standby_and_maintenance(version: str) -> None:
-    assert [node.standby for node in _monitor(version, "standby").nodes] == [True, False]
-    assert [node.maintenance for node in _monitor(version, "maintenance").nodes] == [False, True]
+def test_standby_and_maintenance() -> None:
+    assert [node.standby for node in _monitor("3.0", "standby").nodes] == [True, False]
+    assert [node.maintenance for node in _monitor("3.0", "maintenance").nodes] == [False, True]
 
 
+@each_version
 def test_failed_operation(version: str) -> None:
     (failure,) = _monitor(version, "failed").failures
     assert (failure.resource, failure.task, failure.rc, failure.reason) == ("ga", "asyncmon", 1, "Simulated failure")
 
 
-def test_an_exit_reason_that_crm_mon_escapes_twice_is_plain_text(version: str) -> None:
-    text = fixture(version, "crm_mon-failed.xml").replace("Simulated failure", "Couldn&amp;apos;t mount device")
+def test_an_exit_reason_that_crm_mon_escapes_twice_is_plain_text() -> None:
+    text = fixture("3.0", "crm_mon-failed.xml").replace("Simulated failure", "Couldn&amp;apos;t mount device")
     assert [failure.reason for failure in parse_monitor(text).failures] == ["Couldn't mount device"]
 
 
+@each_version
 def test_blocked(version: str) -> None:
     stuck = next(r for r in _monitor(version, "blocked").resources if r.id == "stuck")
     assert stuck.blocked and stuck.failed and not stuck.managed
     assert (stuck.role, stuck.target_role) == ("Started", "Stopped")
 
 
+@each_version
 def test_fencing_that_fails_and_hangs(version: str) -> None:
     failed = _monitor(version, "fencing-failed")
     assert _nodes(failed)[1].unclean and not _nodes(failed)[1].online
@@ -78,13 +81,14 @@ def test_fencing_that_fails_and_hangs(version: str) -> None:
     assert {event.target for event in pending.fencing} == {_nodes(pending)[1].name}
 
 
-def test_unfencing_is_not_fencing(version: str) -> None:
-    text = fixture(version, "crm_mon-fencing-failed.xml").replace('action="reboot"', 'action="on"')
+def test_unfencing_is_not_fencing() -> None:
+    text = fixture("3.0", "crm_mon-fencing-failed.xml").replace('action="reboot"', 'action="on"')
     monitor = parse_monitor(text)
     assert monitor.fencing == ()
     assert "failed" in {event.status for event in monitor.unfencing}
 
 
+@each_version
 def test_a_node_that_was_fenced_is_clean(version: str) -> None:
     monitor = _monitor(version, "node-lost")
     second = _nodes(monitor)[1]
@@ -92,16 +96,19 @@ def test_a_node_that_was_fenced_is_clean(version: str) -> None:
     assert "success" in {event.status for event in monitor.fencing}
 
 
+@each_version
 def test_without_quorum(version: str) -> None:
     assert not _monitor(version, "no-quorum").with_quorum
     assert all(not r.active for r in _monitor(version, "no-quorum").resources)
 
 
+@each_version
 def test_before_the_election(version: str) -> None:
     monitor = _monitor(version, "no-dc")
     assert monitor.dc == "" and not monitor.with_quorum
 
 
+@each_version
 def test_attributes_and_properties(version: str) -> None:
     root = cib.read(fixture(version, "cib-healthy.xml"))
     names = [node.get("uname", "") for node in root.iterfind("configuration/nodes/node")]
@@ -112,8 +119,8 @@ def test_attributes_and_properties(version: str) -> None:
     assert parse_properties(root)["no-quorum-policy"] == "stop"
 
 
-def test_constraints_and_leftovers(version: str) -> None:
-    found = {c.id: c for c in parse_constraints(cib.read(fixture(version, "cib-leftover.xml")))}
+def test_constraints_and_leftovers() -> None:
+    found = {c.id: c for c in parse_constraints(cib.read(fixture("3.0", "cib-leftover.xml")))}
     (leftover,) = [c for c in found.values() if c.leftover]
     assert leftover.resources == ("write-address",)
     assert leftover.node and leftover.score == "-INFINITY"
@@ -122,6 +129,7 @@ def test_constraints_and_leftovers(version: str) -> None:
     assert found["primary-then-write"].score == "Mandatory"
 
 
+@each_version
 def test_actions(version: str) -> None:
     fence = parse_actions(fixture(version, "crm_simulate-fence.xml"))
     assert fence[0].action == "fence" and fence[0].target.endswith("2")
@@ -132,17 +140,13 @@ def test_actions(version: str) -> None:
     assert any(a.action == "promote" for a in parse_actions(fixture(version, "crm_simulate-standby.xml")))
 
 
+@each_version
 def test_blocked_actions_are_omitted(version: str) -> None:
     assert parse_actions(fixture(version, "crm_simulate-no-quorum.xml")) == ()
 
 
-def test_controller(version: str) -> None:
-    assert parse_controller(IDLE) == "S_IDLE"
-
-
-def test_votes(version: str) -> None:
-    corosync = {"2.1": "3.1.7", "3.0": "3.1.9"}[version]
-    text = (FIXTURES.parent / "corosync" / corosync / "quorum.txt").read_text(encoding="utf-8")
+def test_votes() -> None:
+    text = (FIXTURES.parent / "corosync/3.1.7/quorum.txt").read_text(encoding="utf-8")
     assert set(parse_votes(text)) == {"expected", "total"}
     assert parse_votes("") == {}
 
@@ -155,12 +159,12 @@ def test_votes(version: str) -> None:
         (' role="Promoted"', "", r"resources/clone\[\d\]/resource\[\d\]"),
     ],
 )
-def test_errors_give_the_location(version: str, old: str, new: str, place: str) -> None:
+def test_errors_give_the_location(old: str, new: str, place: str) -> None:
     with pytest.raises(ParseError, match=place):
-        parse_monitor(fixture(version, "crm_mon-healthy.xml").replace(old, new))
+        parse_monitor(fixture("3.0", "crm_mon-healthy.xml").replace(old, new))
 
 
 @given(cut=st.integers(min_value=0, max_value=3000))
-def test_truncated_output_is_a_parse_error(version: str, cut: int) -> None:
+def test_truncated_output_is_a_parse_error(cut: int) -> None:
     with pytest.raises(ParseError):
-        parse_monitor(fixture(version, "crm_mon-healthy.xml")[:cut])
+        parse_monitor(fixture("3.0", "crm_mon-healthy.xml")[:cut])

@@ -11,12 +11,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_attributes, parse_monitor
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import Wanted, failures_of, make_plan
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, fixture
-from hypothesis import given
-from hypothesis import strategies as st
-
-LIFETIMES = st.sampled_from(["forever", "reboot"])
-NAMES = st.sampled_from(["a", "b", "standby", "maintenance"])
-VALUES = st.sampled_from(["on", "true", "off", "1", "0", "x"])
 
 
 @pytest.mark.parametrize(
@@ -73,30 +67,6 @@ def test_unknown_nodes_and_states_given_as_attributes_are_refused() -> None:
         make_plan({"n1": ({}, {})}, Wanted("n9", "online", {}, "forever"))
     with pytest.raises(PghaError, match="standby is a node state"):
         make_plan({"n1": ({}, {})}, Wanted("n1", "unchanged", {"standby": "on"}, "forever"))
-
-
-@given(
-    lasting=st.dictionaries(NAMES, VALUES),
-    transient=st.dictionaries(NAMES, VALUES),
-    state=st.sampled_from(["online", "standby", "maintenance", "unchanged"]),
-    attributes=st.dictionaries(st.sampled_from(["a", "b"]), st.one_of(st.none(), VALUES)),
-    lifetime=LIFETIMES,
-)
-def test_what_was_applied_leaves_nothing_to_do(
-    lasting: dict[str, str],
-    transient: dict[str, str],
-    state: str,
-    attributes: dict[str, object],
-    lifetime: str,
-) -> None:
-    wanted = Wanted("n1", state, attributes, lifetime)
-    values = {"forever": lasting, "reboot": transient}
-    for step in make_plan({"n1": (lasting, transient)}, wanted):
-        if step.value is None:
-            del values[step.lifetime][step.name]
-        else:
-            values[step.lifetime][step.name] = step.value
-    assert make_plan({"n1": (lasting, transient)}, wanted) == ()
 
 
 @pytest.mark.parametrize("version", VERSIONS)

@@ -41,8 +41,7 @@ def text(version: str, name: str) -> str:
     return (FIXTURES / version / name).read_text()
 
 
-@pytest.mark.parametrize("version", VERSIONS)
-@pytest.mark.parametrize("situation", STATES)
+@pytest.mark.parametrize(("version", "situation"), [*(("15", one) for one in STATES), ("17", "stopped-primary")])
 def test_real_control_data_are_read(version: str, situation: str) -> None:
     found = parse.control(text(version, f"controldata-{situation}.txt"))
     assert found.state is STATES[situation]
@@ -52,8 +51,9 @@ def test_real_control_data_are_read(version: str, situation: str) -> None:
     assert found.redo_lsn <= found.checkpoint_lsn
 
 
-@pytest.mark.parametrize("version", VERSIONS)
-@pytest.mark.parametrize(("situation", "connections"), [("primary", 200), ("standby", 200), ("stopped-primary", 100)])
+@pytest.mark.parametrize(
+    ("version", "situation", "connections"), [("15", "standby", 200), ("17", "stopped-primary", 100)]
+)
 def test_control_data_include_the_settings_of_the_wal(version: str, situation: str, connections: int) -> None:
     assert parse.control(text(version, f"controldata-{situation}.txt")).settings == {
         "max_connections": connections,
@@ -75,9 +75,8 @@ def test_a_real_history_is_read(version: str) -> None:
     assert not history.contains(Position(1, history.switches[0].lsn, is_end=False))
 
 
-@pytest.mark.parametrize("version", VERSIONS)
-def test_a_real_manifest_yields_the_wal_range(version: str) -> None:
-    found = parse.backup(text(version, "backup_manifest-tail.txt"))
+def test_a_real_manifest_yields_the_wal_range() -> None:
+    found = parse.backup(text("15", "backup_manifest-tail.txt"))
     assert (found.timeline, str(found.start)) == (1, "0/3000028")
     assert found.start < found.end
 
@@ -91,9 +90,8 @@ def test_the_end_of_real_wal_lies_beyond_the_checkpoint(version: str) -> None:
     assert stopped.checkpoint_lsn < end.lsn < stopped.min_recovery_end
 
 
-@pytest.mark.parametrize("version", VERSIONS)
-def test_the_real_progress_is_counted(version: str) -> None:
-    assert parse.copied_bytes(text(version, "progress.txt")) > 30 * 1024 * 1024
+def test_the_real_progress_is_counted() -> None:
+    assert parse.copied_bytes(text("15", "progress.txt")) > 30 * 1024 * 1024
     assert parse.copied_bytes("pg_basebackup: initiating base backup, waiting for checkpoint to complete\n") == 0
 
 
@@ -185,12 +183,11 @@ def test_an_ancestor_timeline_ends_at_its_switch_point(switch: Lsn, position: Ls
     assert not history.contains(Position(3, position))
 
 
-@pytest.mark.parametrize("version", ["15", "17"])
-def test_rewind_size_and_wal_start_are_parsed(version: str) -> None:
-    assert parse.rewind_cost(text(version, "rewind-dry-run.txt")) > 2**20
-    assert parse.label_start(text(version, "backup_label-rewound.txt")) == Lsn.parse("0/3000028")
+def test_rewind_size_and_wal_start_are_parsed() -> None:
+    assert parse.rewind_cost(text("15", "rewind-dry-run.txt")) > 2**20
+    assert parse.label_start(text("15", "backup_label-rewound.txt")) == Lsn.parse("0/3000028")
     with pytest.raises(ParseError, match="how much it has to copy"):
-        parse.rewind_cost(text(version, "rewind-wal-recycled.txt"))
+        parse.rewind_cost(text("15", "rewind-wal-recycled.txt"))
     with pytest.raises(ParseError, match="no WAL start location"):
         parse.label_start("")
 

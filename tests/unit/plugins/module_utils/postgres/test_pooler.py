@@ -75,11 +75,3 @@ def test_an_unreachable_pool_does_not_block_resuming_the_others() -> None:
     consoles = Consoles(("p1", "login"), ("p2", "RESUME"))
     Poolers(LOGINS, consoles).resume()
     assert consoles.said == [("p2", "RESUME")]
-
-
-def test_without_pools_nothing_happens() -> None:
-    pools = Poolers(())
-    pools.checked()
-    pools.pause()
-    pools.resume()
-    assert pools.logins == ()

@@ -15,6 +15,6 @@ def test_lines_are_dropped_and_counted(monkeypatch):
         write = JournalWriter(near.fileno())
         for _line in range(5000):
             write(INFO, "x" * 1000)
-        far.recv(2**24)
+        assert far.recv(2**24).startswith(b"<6>" + b"x" * 1000 + b"\n")
         write(INFO, "last")
         assert b"dropped lines=" in far.recv(1000)

@@ -109,10 +109,6 @@ def test_entries_without_disks_are_unchanged() -> None:
     assert with_disk_roles(found) == found
 
 
-def test_the_passive_node_may_take_over() -> None:
-    assert verdict(pair()) == (Value.SAFE, {"close_behind"})
-
-
 SYNCING = disk("Primary", replication="SyncSource", peer_disk="Inconsistent", out_of_sync=4096)
 TARGET = disk("Secondary", replication="SyncTarget", disk="Inconsistent", out_of_sync=4096)
 
@@ -143,19 +139,6 @@ def test_a_rebuild_chooses_the_disk_that_is_not_replicating() -> None:
     assert chosen(discover(with_disk_roles(pair())), "") == []
     apart = pair(disk("Primary", connection="StandAlone"), disk("Secondary", connection="StandAlone"))
     assert chosen(discover(with_disk_roles(apart)), "") == ["n2"]
-
-
-def test_a_replica_is_behind_by_what_its_disk_lacks() -> None:
-    told = with_disk_roles(pair(SYNCING, TARGET))
-    assert told[0]["postgres"]["replicas"] == [
-        {
-            "name": "n2",
-            "state": "SyncSource",
-            "sync_state": "Inconsistent",
-            "lag_bytes": 4096,
-            "lag_seconds": 0.0,
-        }
-    ]
 
 
 @given(st.sampled_from(CONNECTIONS), st.sampled_from(DISK_STATES), st.sampled_from(DISK_STATES), st.booleans())

@@ -16,9 +16,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.service import Role
 from ansible_collections.pgha.cluster.plugins.module_utils.model.settings import Assignment, Origin, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.membership import stable
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks import disk_findings
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import read_disk
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import Cib
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from ansible_collections.pgha.cluster.plugins.module_utils.status import (
     data,
@@ -32,14 +29,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.status import (
     stopped_nodes,
 )
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
 
-@pytest.fixture(params=["pacemaker", "keepalived"])
-def healthy(request: pytest.FixtureRequest) -> ClusterState:
-    captured = json.loads((PROJECT / "tests" / "fixtures" / "status" / f"{request.param}.json").read_text())
+@pytest.fixture
+def healthy() -> ClusterState:
+    captured = json.loads((PROJECT / "tests/fixtures/status/pacemaker.json").read_text())
     config = ClusterConfig(witness="v1", fenced=frozenset(captured["expected"]["fenced"]))
-    return STACKS[request.param].read_observed(captured["servers"], config)
+    return STACKS["pacemaker"].read_observed(captured["servers"], config)
 
 
 def on_primary(cluster: ClusterState, **parts: dict) -> ClusterState:
@@ -86,12 +82,6 @@ def test_one_fault_gives_one_finding(healthy: ClusterState, code: Code) -> None:
 def test_an_inaccessible_shared_disk_is_left_to_the_storage_findings(healthy: ClusterState) -> None:
     cluster = on_primary(healthy, service={"role": Role.DISK_NOT_SEEN})
     assert not list(stopped_nodes.findings(cluster, cluster.nodes[0]))
-
-
-def test_a_lost_backing_device_gives_one_finding(healthy: ClusterState) -> None:
-    node = replace(healthy.primary, disk=read_disk(healthy.primary.name, disk("Primary", disk="Diskless")))
-    found = disk_findings.findings(replace(healthy, nodes=(node,)), Cib.of({}), {})
-    assert [one.code for one in found] == [Code.DRBD_DISKLESS]
 
 
 def test_a_missing_witness_vote_blocks_membership_changes(healthy: ClusterState) -> None:

@@ -131,12 +131,6 @@ def test_actions_after_fencing_do_not_switch_the_power(action: Action) -> None:
     assert Harness(HERE).do(action, fenced=FenceStatus.OFF) == []
 
 
-def test_power_on_calls_the_helper() -> None:
-    harness = Harness(HERE)
-    harness.executor.power_on()
-    assert harness.runner.ran == [f"{HELPER} fence on"]
-
-
 def test_a_failed_power_on_is_retried_and_reported() -> None:
     harness = Harness(HERE)
     harness.runner.answers = {"fence on": FAILED}

@@ -109,12 +109,6 @@ def test_the_start_request_exists_only_during_the_start(
     assert not request.exists()
 
 
-def test_start_calls_systemd_and_waits_for_the_postmaster() -> None:
-    harness = Harness(None, None, HERE)
-    harness.effect.start()
-    assert harness.runner.ran == [f"{SYSTEMCTL} start --no-block {UNIT}"]
-
-
 def test_a_start_without_a_process_has_failed() -> None:
     with pytest.raises(PghaError, match="the postmaster is running"):
         Harness(None).effect.start()

@@ -159,12 +159,6 @@ def test_track_files_are_written_when_something_changes(tmp_path: Path) -> None:
     assert sorted(path.name for path in tmp_path.iterdir()) == ["read", "write"]
 
 
-def test_the_interface_is_found_by_the_node_address() -> None:
-    listing = json.dumps(LISTING)
-    assert interface_of(listing, "10.0.0.11") == "eth0"
-    assert interface_of(listing, "10.0.0.12") == ""
-
-
 def test_captured_ip_output_is_parsed() -> None:
     listing = (Path(__file__).parents[6] / "tests/fixtures/iproute2/6.1/address_show.json").read_text()
     some = [

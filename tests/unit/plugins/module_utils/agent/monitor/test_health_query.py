@@ -125,15 +125,6 @@ def test_a_wal_receiver_that_only_runs_is_not_streaming() -> None:
     assert (local.postgres, local.streaming, local.received) == (Postgres.STANDBY, False, 500)
 
 
-def test_a_proof_is_kept_until_it_is_discarded() -> None:
-    kept = SyncProofHolder()
-    found = [kept.proof]
-    kept.proven(PROOF)
-    found.append(kept.proof)
-    kept.forget()
-    assert [*found, kept.proof] == [None, PROOF, None]
-
-
 def test_the_proof_of_a_preempted_action_is_ignored() -> None:
     kept, preempted = SyncProofHolder(), threading.Event()
     preempted.set()

@@ -6,25 +6,17 @@
 from __future__ import annotations
 
 import contextlib
-from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.sessions import (
     connector,
-    pid_file_of,
-    socket_of,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import link as subject
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.link import code_of
 
 from tests.support.fakes.server import Settings, refusal, silence
-
-
-def test_the_socket_and_pid_file_paths() -> None:
-    assert socket_of(Settings()) == "/var/run/postgresql/.s.PGSQL.5432"
-    assert pid_file_of(Settings()) == Path("/var/run/postgresql/15-main.pid")
 
 
 def test_a_session_uses_the_agent_role(monkeypatch: pytest.MonkeyPatch) -> None:

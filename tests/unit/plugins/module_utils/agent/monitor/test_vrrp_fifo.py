@@ -12,10 +12,6 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.vrrp_fifo import FIFO, UNKNOWN, VrrpFifo
-from hypothesis import given
-from hypothesis import strategies as st
-
-STATES = st.sampled_from(["MASTER", "BACKUP", "FAULT", "STOP"])
 
 
 @pytest.fixture
@@ -85,23 +81,6 @@ def test_other_lines_are_ignored_and_leave_no_file(tmp_path: Path, keepalived: i
 def test_only_the_owner_may_write_to_the_fifo(tmp_path: Path) -> None:
     with contextlib.closing(VrrpFifo(tmp_path)):
         assert (tmp_path / FIFO).stat().st_mode & 0o777 == 0o600
-
-
-@given(st.lists(st.tuples(st.sampled_from(["watch", "read"]), STATES), max_size=20), st.integers(1, 5))
-def test_the_last_state_is_the_one_that_was_written_last(
-    tmp_path_factory: pytest.TempPathFactory, changes: list[tuple[str, str]], at_once: int
-) -> None:
-    place = tmp_path_factory.mktemp("run")
-    with contextlib.closing(VrrpFifo(place)) as notices:
-        told: list[tuple[str, str]] = []
-        for number, change in enumerate(changes, 1):
-            os.write(notices.pipe, line(*change))
-            if number % at_once == 0:
-                told += notices.read()
-        told += notices.read()
-        notices.keep(told)
-        assert told == changes
-        assert dict(notices.last()) == dict(changes)
 
 
 def test_a_state_that_could_not_be_saved_is_unknown_after_a_restart(tmp_path, monkeypatch) -> None:

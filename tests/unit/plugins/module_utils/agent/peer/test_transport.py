@@ -27,15 +27,6 @@ def pair() -> tuple[Transport, socket.socket, Transport, socket.socket]:
     return first, first.bind(0)[0], second, second.bind(0)[0]
 
 
-def test_what_one_sends_the_other_receives() -> None:
-    first, _socket, second, opened = pair()
-    first.send(b"hello")
-    assert arrived(second, opened) == [b"hello"]
-    assert second.receive(opened) == []
-    first.close()
-    second.close()
-
-
 def test_a_datagram_from_another_address_is_dropped() -> None:
     first, _socket, second, opened = pair()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as stranger:

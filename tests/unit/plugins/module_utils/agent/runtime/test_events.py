@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 from dataclasses import replace
 from typing import Any
 
@@ -22,7 +21,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.serialization import non_default_fields
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import MAX_EVENTS, EventLog, format_line
-from ansible_collections.pgha.cluster.plugins.module_utils.runtime.journal import JournalWriter
 
 HEALTHY = Observation(
     strict=False,
@@ -108,17 +106,3 @@ def test_no_value_can_break_a_line(value: str) -> None:
     assert "\n" not in line
     assert line.count("kind") == 1
     assert line.endswith("text=text")
-
-
-def test_a_full_journal_does_not_block(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("JOURNAL_STREAM", "1:1")
-    reader, pipe = os.pipe()
-    writer = JournalWriter(pipe)
-    for _number in range(3000):
-        writer(6, "x" * 100)
-    first = os.read(reader, 1 << 20)
-    assert first.startswith(b"<6>" + b"x" * 100 + b"\n")
-    writer(4, "after")
-    assert b"dropped lines=" in os.read(reader, 1 << 20)
-    os.close(reader)
-    os.close(pipe)

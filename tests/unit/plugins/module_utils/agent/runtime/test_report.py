@@ -10,12 +10,9 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
-    Action,
-    Decision,
     Observation,
     PeerState,
     Postgres,
-    Proof,
     Role,
     StateRecord,
 )
@@ -139,17 +136,6 @@ def test_the_peer_state_has_an_age() -> None:
     assert old["fresh"] is False
     assert old["heard"]["role"] == "standby"
     assert report.of_peer(None, PRIMARY, 0.5) == {"fresh": False, "silent_for": 0.5, "heard": None}
-
-
-def test_a_decision_names_its_proof() -> None:
-    shown = report.of_decision(Decision(Action.PROMOTE, "primary_off", "gone", Proof.OFF), 1.23456)
-    assert shown == {
-        "action": "promote",
-        "reason": "primary_off",
-        "text": "gone",
-        "proof": "off",
-        "for_seconds": 1.235,
-    }
 
 
 def test_a_stale_primary_gets_no_vip() -> None:

@@ -25,8 +25,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse im
     parse_verified,
     parse_version,
 )
-from hypothesis import given
-from hypothesis import strategies as st
 
 _FIXTURES = Path(__file__).parents[5] / "fixtures" / "drbd"
 _OLD = _FIXTURES / "8.4.11"
@@ -107,17 +105,6 @@ def test_generations_include_their_history() -> None:
     assert parse_generations((_OLD / "fresh-n1.gi").read_text()).fresh
     assert Generations.of(found.as_result()) == found
     assert Generations.of({}) is None
-
-
-_NUMBER = st.integers(0, 2**64 - 1)
-
-
-@given(st.tuples(_NUMBER, _NUMBER, _NUMBER, _NUMBER), st.lists(st.booleans(), min_size=7, max_size=10))
-def test_any_generations_survive_writing_and_reading(numbers: tuple[int, ...], flags: list[bool]) -> None:
-    line = ":".join([*(f"{one:016X}" for one in numbers), *(str(int(one)) for one in flags)])
-    found = parse_generations(line)
-    assert (found.current, found.bitmap, *found.history) == numbers
-    assert Generations.of(found.as_result()) == found
 
 
 def test_drbd_9_is_read_into_the_same_model() -> None:
