@@ -10,6 +10,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.examples import DOCU
 from ansible_collections.pgha.cluster.tests.support.servers.provision import fill_in_secrets
 
 EXAMPLES = sorted(path.name.removeprefix("example_") for path in (PROJECT / "inventories").glob("example_*"))
+DEPLOYED_BY_MAKE_TEST = ("minimal", "vote", "cloud", "keepalived", "patroni")
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
@@ -17,7 +18,8 @@ def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path
     cluster = Cluster(Example(name, "unused", "10.199"), tmp_path)
     fill_in_secrets(cluster, "secret")
     assert not [path for path in cluster.inventory.rglob("*.yml") if DOCUMENTATION_SUBNETS.search(path.read_text())]
-    cluster.playbooks.must("validate")
+    if name not in DEPLOYED_BY_MAKE_TEST:
+        cluster.playbooks.must("validate")
 
 
 @pytest.mark.slow_variants

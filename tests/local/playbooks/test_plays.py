@@ -6,8 +6,6 @@
 from __future__ import annotations
 
 import functools
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -89,27 +87,23 @@ def test_private_playbooks_are_in_their_folder_and_every_file_that_a_playbook_na
                 assert (path.parent / (name if isinstance(name, str) else name["file"])).is_file(), (path, name)
 
 
-def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
+def output(verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
     """Run a playbook that reaches no host and must fail; return its output."""
     unreachable = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}
-    argv = Playbooks(PROJECT / "inventories/lab_pacemaker", unreachable, *further).argv(verb, *options)
-    program = str(Path(sys.executable).with_name(argv[0]))
-    done = subprocess.run(
-        [program, *argv[1:]], cwd=place, env=Playbooks.environment(), capture_output=True, text=True, check=False
-    )
-    assert done.returncode != 0
-    return done.stdout
+    result = Playbooks(PROJECT / "inventories/lab_pacemaker", unreachable, *further).run(verb, *options)
+    assert result.rc != 0
+    return result.output
 
 
 @pytest.mark.slow_variants
 @pytest.mark.parametrize("verb", ["failover", "status"])
-def test_a_limit_is_refused(verb: str, tmp_path: Path) -> None:
+def test_a_limit_is_refused(verb: str) -> None:
     """--limit excludes the controller, so a node would be promoted without the check for data loss."""
-    assert "Run it without --limit" in output(tmp_path, verb, "--limit", "!n2")
+    assert "Run it without --limit" in output(verb, "--limit", "!n2")
 
 
 def test_a_misspelt_variable_is_refused_in_group_vars_too(tmp_path: Path) -> None:
     """The controller does not see the nodes' group variables, so the cluster would silently not be strict."""
     more = tmp_path / "more.yml"
     more.write_text(yaml.safe_dump({"pgha_database": {"vars": {"pgha_replicaton_mode": "strict"}}}))
-    assert "Unknown variable pgha_replicaton_mode" in output(tmp_path, "deploy", further=(more,))
+    assert "Unknown variable pgha_replicaton_mode" in output("deploy", further=(more,))

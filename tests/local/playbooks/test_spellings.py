@@ -6,8 +6,6 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -36,12 +34,7 @@ EXTRA = (
 def played(place: Path, verb: str, *options: str, inventory: str = "", **variables: Any) -> str:
     (place / "more.yml").write_text(inventory or "all: {}")
     playbooks = Playbooks(PROJECT / "inventories/lab_pacemaker", UNREACHABLE | variables, place / "more.yml")
-    program, *arguments = playbooks.argv(verb, *options)
-    return subprocess.run(
-        [str(Path(sys.executable).with_name(program)), *arguments],
-        cwd=place, env=Playbooks.environment(), text=True, check=False,
-        stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-    ).stdout  # fmt: skip
+    return playbooks.run(verb, *options).output
 
 
 def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
@@ -54,8 +47,8 @@ def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_status_expects_the_same_cluster(tmp_path: Path) -> None:
-    played(tmp_path, "status", pgha_status_file="clean.json")
-    played(tmp_path, "status", "-e", EXTRA, inventory=ORDINARY, pgha_status_file=" ordinary.json ")
+    played(tmp_path, "status", pgha_status_file=f"{tmp_path}/clean.json")
+    played(tmp_path, "status", "-e", EXTRA, inventory=ORDINARY, pgha_status_file=f" {tmp_path}/ordinary.json ")
     clean, ordinary = (json.loads((tmp_path / f"{name}.json").read_text()) for name in ("clean", "ordinary"))
     assert ordinary == clean
 

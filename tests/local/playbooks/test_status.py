@@ -39,14 +39,15 @@ def test_the_status_file_is_relative_to_the_working_directory_and_the_table_has_
     assert "\\n" not in table
 
 
-@pytest.mark.slow_variants
-@pytest.mark.parametrize(("query", "printed"), [("state", "unknown\n"), ("servers[].name", '["n1", "n2"]\n')])
-def test_a_query_prints_only_its_result(tmp_path, query, printed):
-    done = status(tmp_path, "-e", f"pgha_status_query={query}", callback="pgha.cluster.summary")
-    assert (done.returncode, done.stdout) == (0, printed), done.stderr
+@pytest.mark.slow
+def test_a_query_prints_a_list_as_json(tmp_path):
+    done = status(tmp_path, "-e", "pgha_status_query=servers[].name", callback="pgha.cluster.summary")
+    assert (done.returncode, done.stdout) == (0, '["n1", "n2"]\n'), done.stderr
 
 
-def test_a_node_that_accepts_the_login_and_then_hangs_counts_as_unreachable(tmp_path):
+def test_a_node_that_accepts_the_login_and_then_hangs_counts_as_unreachable_and_a_query_prints_only_its_result(
+    tmp_path,
+):
     python = tmp_path / "python"
     python.write_text("#!/bin/sh\nsleep 60\nexit 1\n", "utf-8")
     python.chmod(0o755)

@@ -8,9 +8,9 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.local.rendering import attempt, evaluate
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 def _tasks(name: str, role: str = "stack_drbd") -> list[dict[str, Any]]:
@@ -50,30 +50,19 @@ def test_the_disks_are_compared_before_either_is_attached() -> None:
     assert not [task for task in _tasks("compare_disks") if "pgha.cluster.drbd_resource" in task]
 
 
-@pytest.mark.parametrize(
-    ("attached", "minor", "message"),
-    [
-        ("/dev/a", 0, ""),
-        ("", None, ""),
-        ("/dev/b", 0, "the inventory has /dev/a"),
-        ("/dev/a", 1, "runs as /dev/drbd1 on this node, but drbd_minor is 0"),
-    ],
-)
-def test_an_active_device_keeps_its_backing_disk_and_minor(
-    tmp_path: Path, attached: str, minor: int | None, message: str
-) -> None:
-    resource = None if minor is None else {"minor": minor}
-    play = {
-        "hosts": "localhost",
-        "gather_facts": False,
-        "tasks": [one for one in _tasks("preflight", "drbd") if "running device" in one["name"]],
-        "vars": {
-            "drbd_resource": "pgha",
-            "drbd_minor": 0,
-            "__drbd_mine": [{"disk": "/dev/a"}],
-            "__drbd_kernel": {"drbd": {"attached": attached, "resource": resource}},
-        },
+def test_an_active_device_keeps_its_backing_disk_and_minor(tmp_path: Path) -> None:
+    devices = {
+        "same": {"attached": "/dev/a", "resource": {"minor": 0}},
+        "down": {"attached": "", "resource": None},
+        "disk": {"attached": "/dev/b", "resource": {"minor": 0}},
+        "minor": {"attached": "/dev/a", "resource": {"minor": 1}},
     }
-    done = play_here(tmp_path, play)
-    assert (done.returncode == 0) is (not message), done.stdout
-    assert message in " ".join(done.stdout.split())
+    play = {
+        "tasks": [attempt(*(one for one in _tasks("preflight", "drbd") if "running device" in one["name"]))],
+        "vars": {"drbd_resource": "pgha", "drbd_minor": 0, "__drbd_mine": [{"disk": "/dev/a"}]},
+    }
+    hosts = {name: {"__drbd_kernel": {"drbd": device}} for name, device in devices.items()}
+    errors = dict(evaluate(tmp_path, play, hosts=hosts))
+    assert errors["same"] == errors["down"] == ""
+    assert "the inventory has /dev/a" in errors["disk"]
+    assert "runs as /dev/drbd1 on this node, but drbd_minor is 0" in errors["minor"]

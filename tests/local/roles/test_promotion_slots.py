@@ -13,7 +13,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node import promotion
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import PRIMARY, STANDBY, ServiceView
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show_templates
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
 
@@ -33,17 +34,13 @@ def assert_retains_the_divergence_point(server: LocalPostgres) -> None:
 def test_a_patroni_member_holds_the_wal_until_each_node_streams(pair, tmp_path: Path) -> None:
     old, new = pair
     instance = {"bin_directory": str(new.bin), "socket_directories": f"{new.directory}, /tmp", "port": new.port}
-    template = {"src": str(PROJECT / "roles/patroni/templates/pre-promote.j2"), "mode": "0644"}
     lists = {"fitting": ["pgha_n1", "pgha_n3"], "too-many": [f"pgha_n{number}" for number in range(3, 9)]}
-    tasks = [
-        {
-            "ansible.builtin.template": {**template, "dest": str(new.directory / name)},
-            "vars": {"patroni_postgresql": instance, "patroni_promotion_slots": slots, "ansible_managed": "Managed"},
-        }
-        for name, slots in lists.items()
-    ]
-    done = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": tasks})
-    assert done.returncode == 0, done.stdout + done.stderr
+    task = show_templates([PROJECT / "roles/patroni/templates/pre-promote.j2"])
+    tasks = [{**task, "vars": {"patroni_promotion_slots": slots}} for slots in lists.values()]
+    play = {"vars": {"patroni_postgresql": instance, "ansible_managed": "Managed"}, "tasks": tasks}
+    for name, [script] in zip(lists, evaluate(tmp_path, play), strict=True):
+        (new.directory / name).write_text(script)
+        (new.directory / name).chmod(0o644)
     nodes = ["n1", "n2", "n3"]
 
     new.must("/bin/sh", "too-many")

@@ -31,6 +31,15 @@ def shown(output: str) -> list[Any]:
     return [json.loads(base64.b64decode(text)) for text in re.findall(r"VALUE:([\w+/=]+):END", output)]
 
 
+def attempt(*tasks: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a block that runs the tasks and shows the host with its error, or with an empty text.
+
+    With a host for each case, all cases share one start of Ansible.
+    """
+    rescue = [show("[inventory_hostname, ansible_failed_result.msg]")]
+    return {"block": [*tasks, show("[inventory_hostname, '']")], "rescue": rescue}
+
+
 def show_templates(templates: Iterable[Path]) -> dict[str, Any]:
     """Return a task that prints the list of the rendered templates."""
     return show("query('ansible.builtin.template', " + ", ".join(f"'{path}'" for path in templates) + ")")
@@ -47,7 +56,12 @@ def evaluate(directory: Path, play: Mapping[str, Any], *options: str, **where: A
 
 
 def render(directory: Path, role: str, template: str, variables: str) -> str:
-    """Return the text of a template, with the role's defaults and vars.
+    """Return the text of one template, as :func:`render_all` does."""
+    return render_all(directory, role, [template], variables)[0]
+
+
+def render_all(directory: Path, role: str, templates: Iterable[str], variables: str) -> list[str]:
+    """Return the texts of templates, with the role's defaults and vars.
 
     :param variables: YAML, as a user writes it.
     """
@@ -56,7 +70,7 @@ def render(directory: Path, role: str, template: str, variables: str) -> str:
     play = {
         "vars": yaml.safe_load((home / "defaults/main.yml").read_text("utf-8")),
         "vars_files": [str(home / "vars/debian.yml"), str(home / "vars/main.yml")],
-        "tasks": [show_templates([home / "templates" / template])],
+        "tasks": [show_templates(home / "templates" / name for name in templates)],
     }
-    [[text]] = evaluate(directory, play, "-e", f"@{directory / 'given.yml'}")
-    return str(text)
+    [texts] = evaluate(directory, play, "-e", f"@{directory / 'given.yml'}")
+    return list(texts)

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, run_module
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 SERVERS = [{"name": "n1", "postgres": {"role": "none", "problem": ""}}]
@@ -24,33 +25,23 @@ def test_every_cluster_module_is_routed_to_the_action() -> None:
     assert {one["action_plugin"] for one in routing.values()} == {"pgha.cluster.cluster_check"}
 
 
-@pytest.mark.parametrize("primary", ["n1", "n9"])
-def test_the_action_and_the_module_give_the_same_result(tmp_path: Path, primary: str) -> None:
-    arguments = {"primary": primary, "servers": SERVERS}
-    result, started = ask_ansible("cluster_data_plan", arguments, tmp_path)
-    alone = start_module("cluster_data_plan", arguments)
-    assert bool(alone.get("failed")) is (primary == "n9")
-    assert result.get("msg") == alone.get("msg")
-    assert result.get("actions") == alone.get("actions")
-    assert started == []
-
-
-def test_wrong_arguments_are_refused(tmp_path: Path) -> None:
-    result, _started = ask_ansible("cluster_data_plan", {"servers": SERVERS}, tmp_path)
-    assert "missing required arguments: primary" in result["msg"]
-
-
-def test_a_misspelt_option_is_refused(tmp_path: Path) -> None:
-    arguments = {"primary": "n1", "servers": SERVERS}
-    result, _started = ask_ansible("cluster_data_plan", arguments, tmp_path, ("--extra-vars", "pgha_targt=n2"))
-    assert result["failed"]
-    assert "Did you mean pgha_target?" in result["msg"]
+def test_the_action_gives_the_result_of_the_module_and_starts_no_python(tmp_path: Path) -> None:
+    cases = [{"primary": "n1", "servers": SERVERS}, {"primary": "n9", "servers": SERVERS}, {"servers": SERVERS}]
+    tasks = []
+    for arguments in cases:
+        task = {"pgha.cluster.cluster_data_plan": arguments, "register": "result", "ignore_errors": True}
+        tasks += [task, show("[result.actions | default(none), result.msg | default(none)]")]
+    hosts = {"n1": {"ansible_python_interpreter": "/nonexistent"}}
+    planned, refused, incomplete = evaluate(tmp_path, {"tasks": tasks}, hosts=hosts)
+    assert planned == [run_module("cluster_data_plan", cases[0])["actions"], None]
+    assert refused == [None, run_module("cluster_data_plan", cases[1])["msg"]]
+    assert "missing required arguments: primary" in incomplete[1]
 
 
 @pytest.mark.parametrize(
-    ("expression", "message"), [("problems[", "Invalid JMESPath"), ("problems | length(@)", "at its first space")]
+    ("option", "message"),
+    [("pgha_targt=n2", "Did you mean pgha_target?"), ("pgha_status_query=problems | length(@)", "at its first space")],
 )
-def test_an_invalid_or_truncated_status_query_is_refused(tmp_path: Path, expression: str, message: str) -> None:
-    arguments, options = {"primary": "n1", "servers": SERVERS}, ("--extra-vars", f"pgha_status_query={expression}")
-    result, _started = ask_ansible("cluster_data_plan", arguments, tmp_path, options)
-    assert message in result["msg"]
+def test_a_misspelt_or_truncated_option_is_refused(tmp_path: Path, option: str, message: str) -> None:
+    result, _started = ask_ansible("cluster_data_plan", {"primary": "n1", "servers": SERVERS}, tmp_path, ("-e", option))
+    assert result["failed"] and message in result["msg"]

@@ -26,7 +26,6 @@ PLAYS = """
   hosts: all
   tasks:
     - {name: Show the table, debug: {msg: ["node  role", "n1    primary"]}}
-    - {debug: {msg: n1}, tags: [pgha_query_result], run_once: true, when: pgha_status_query is defined}
 """
 
 
@@ -65,10 +64,6 @@ def test_check_mode_shows_diffs_and_claims_no_change(play):
     assert "\n+text\n" in output
 
 
-def test_a_query_prints_only_its_result(play):
-    assert play(yaml.safe_load(PLAYS), "-e", "pgha_status_query=primary").stdout == "n1\n"
-
-
 def test_verbose_output_is_that_of_ansible(play):
     output = play(yaml.safe_load(PLAYS), "-v").stdout
     assert "TASK [Read something]" in output
@@ -94,17 +89,16 @@ def test_an_error_appears_once_with_its_cause(play):
     assert "No start" not in done.stdout
 
 
-def test_a_failure_under_no_log_shows_no_secret(play):
-    done = play([{"hosts": "n1", "tasks": [{"name": "Log in", "fail": {"msg": "hunter2"}, "no_log": True}]}])
-    assert "ERROR in 'Log in'" in done.stderr
-    assert "hunter2" not in done.stdout + done.stderr
-
-
-def test_long_work_reports_progress_and_warnings_are_shown(play):
-    tasks = [{"name": "Clone", "command": "sleep 1"}, {"find": {"paths": "/nonexistent"}}]
+def test_long_work_reports_progress_warnings_are_shown_and_a_failure_under_no_log_shows_no_secret(play):
+    tasks = [
+        {"name": "Clone", "command": "sleep 1"},
+        {"find": {"paths": "/nonexistent"}},
+        {"name": "Log in", "fail": {"msg": "hunter2"}, "no_log": True},
+    ]
     done = play([{"hosts": "n1", "tasks": tasks}], PGHA_PROGRESS_SECONDS="0.2")
     assert " s: Clone (n1)" in done.stdout
-    assert "[WARNING]" in done.stderr
+    assert "[WARNING]" in done.stderr and "ERROR in 'Log in'" in done.stderr
+    assert "hunter2" not in done.stdout + done.stderr
 
 
 @pytest.mark.parametrize(

@@ -22,10 +22,17 @@ def shown_on_n1(tmp_path, expression, **variables):
     return evaluate(tmp_path, play, hosts=hosts, group="pgha_database")[0]
 
 
-def test_a_variable_may_refer_to_the_topology_and_a_wrong_one_fails_only_itself(tmp_path):
-    variables = {"pgha_stack": "vote", "pgha_monitors": "{{ pgha_topology.all_addresses }}", "pgha_rejoin": "wrong"}
-    found = shown_on_n1(tmp_path, "[pgha_config.monitors, pgha_config.rejoin is defined]", **variables)
-    assert found == [["10.78.0.11/32", "10.78.0.12/32"], False]
+def test_a_variable_may_refer_to_the_topology_which_keeps_the_node_ids_and_a_wrong_one_fails_only_itself(tmp_path):
+    variables = {
+        "pgha_stack": "pacemaker",
+        "pgha_monitors": "{{ pgha_topology.all_addresses }}",
+        "pgha_rejoin": "wrong",
+        "stack_pacemaker_discovered": {"crm": {"cluster_running": True, "configured_nodes": {"n1": 3, "n2": 1}}},
+    }
+    asked = "[pgha_config.monitors, pgha_config.rejoin is defined, pgha_topology.nodes]"
+    monitors, has_rejoin, nodes = shown_on_n1(tmp_path, asked, **variables)
+    assert (monitors, has_rejoin) == (["10.78.0.11/32", "10.78.0.12/32"], False)
+    assert {node["name"]: node["id"] for node in nodes} == {"n1": 3, "n2": 1}
 
 
 @pytest.mark.slow_variants

@@ -14,8 +14,10 @@ def read(name: str) -> str:
     return f"pgha_{name} | pgha.cluster.normalise('{name}')"
 
 
-def test_only_an_undefined_optional_variable_gets_its_default(tmp_path: Path) -> None:
-    values = ", ".join(read(name) for name in ("storage", "keep_copy", "poolers", "relay_port"))
+def test_only_an_undefined_optional_variable_gets_its_default_and_a_node_is_spelled_as_in_the_inventory(
+    tmp_path: Path,
+) -> None:
+    values = ", ".join(read(name) for name in ("storage", "keep_copy", "poolers", "relay_port", "target"))
     tasks = [show(f"[{values}]")]
     for name in ("cluster_name", "firewall", "client_networks"):
         block = [{"ansible.builtin.debug": {"msg": "{{ " + read(name) + " }}"}}]
@@ -24,13 +26,10 @@ def test_only_an_undefined_optional_variable_gets_its_default(tmp_path: Path) ->
         "vars": {"pgha_relay_port": 5440, "pgha_firewall": "{{ 1 / 0 }}", "pgha_client_networks": "{{ a_typo }}"},
         "tasks": tasks,
     }
-    optional, cluster_name, firewall, networks = evaluate(tmp_path, play, "-e", "pgha_relay_port=5441")
-    assert optional == ["replicated", True, [], 5441]
+    hosts = {"DB1.example.com": {"pgha_target": " db1.Example.com"}}
+    found = evaluate(tmp_path, play, "-e", "pgha_relay_port=5441", hosts=hosts, group="pgha_database")
+    optional, cluster_name, firewall, networks = found
+    assert optional == ["replicated", True, [], 5441, "DB1.example.com"]
     assert "'pgha_cluster_name' is undefined" in cluster_name
     assert "'a_typo' is undefined" in networks
     assert "division by zero" in firewall
-
-
-def test_a_node_is_spelled_as_in_the_inventory(tmp_path: Path) -> None:
-    play = {"hosts": "DB1.example.com", "vars": {"pgha_target": " db1.Example.com"}, "tasks": [show(read("target"))]}
-    assert evaluate(tmp_path, play, hosts={"DB1.example.com": {}}, group="pgha_database") == ["DB1.example.com"]

@@ -65,12 +65,14 @@ def test_recovery_skips_no_host_by_itself(playbooks):
     assert "The secrets of n2 are unknown" in playbooks.run("recover_secrets").errors
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("options", [("--check",), ("--tags", "untagged,secrets_configure")], ids=" ".join)
 def test_no_option_skips_the_check(playbooks, tmp_path, options):
     secrets_file(tmp_path / "secrets.yml", new_secrets())
     assert "belongs to another cluster" in playbooks.run("private/_identity", *options).errors
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("address", "accept", "refused"),
     [("", [], True), ("198.51.100.11", [], False), ("", ["unencrypted_drbd"], False)],

@@ -8,18 +8,20 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory import writ
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
-UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}
+UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "Hush0"}
 
 
-def validate(tmp_path, name, text):
-    (tmp_path / name).write_text(text)
-    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / name).run("validate")
+def validate(tmp_path, text, ini=""):
+    """Run it with -v, which prints the results of the tasks."""
+    (tmp_path / "more.yml").write_text(text)
+    (tmp_path / "more.ini").write_text(f"[all:vars]\n{ini}\n")
+    further = tmp_path / "more.yml", tmp_path / "more.ini"
+    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, *further).run("validate", "-v")
 
 
 def test_what_cannot_be_resolved_or_parsed_is_refused_without_quoting_it(tmp_path):
     result = validate(
         tmp_path,
-        "more.yml",
         """
 all:
   hosts:
@@ -33,6 +35,7 @@ all:
       pgha_backup: {repository: s3, s3_secret: Hush3,Hush4}
       pgha_hooks: "{webhook: https://example.com/Hush5"
 """,
+        ini="pgha_users=[{'name': 'shop', 'password': 'Hush6'",
     )
     assert result.rc != 0
     for expected in (
@@ -41,22 +44,16 @@ all:
         "pgha_poolers[0].port refers to deep_typo",
         "pgha_users[0]: write a colon and a space after password",
         "pgha_backup: entry 1 has an unknown key",
+        "pgha_users: is not a valid list or mapping",
         "pgha_hooks: is not a valid list or mapping",
     ):
         assert expected in result.output
     assert "Hush" not in result.output
 
 
-def test_an_ini_value_that_does_not_parse_is_not_printed(tmp_path):
-    result = validate(tmp_path, "more.ini", "[all:vars]\npgha_users=[{'name': 'shop', 'password': 'Hush'\n")
-    assert "pgha_users: is not a valid list or mapping" in result.output
-    assert "Hush" not in result.output
-
-
-def test_facts_role_defaults_and_foreign_variables_are_left_alone(tmp_path):
+def test_facts_role_defaults_and_foreign_variables_are_left_alone_and_the_result_is_not_printed(tmp_path):
     result = validate(
         tmp_path,
-        "more.yml",
         """
 all:
   hosts:
@@ -74,6 +71,7 @@ all:
     assert "postgresql_client_networks has no effect in the inventory" in result.output
     assert "haproxy_write_port has no effect in the inventory" in result.output
     assert "pgha_hooks uses playbook_dir" in result.output
+    assert "Hush" not in result.output
 
 
 def test_a_secret_that_yaml_read_as_a_number_gets_a_warning():
@@ -118,11 +116,3 @@ def test_a_value_is_resolved_once_unless_it_can_still_change(tmp_path):
     ]
     assert evaluate(tmp_path, {"tasks": tasks}, hosts={"n1": host})[0] == ["vote", "shop", "8GB", 64, "n2"]
     assert counted.read_text() == "\n"
-
-
-def test_the_result_is_not_printed(tmp_path):
-    result = Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE | {"lab_fence_password": "Hush6"}).must(
-        "validate", "-v"
-    )
-    assert "cluster " in result.output
-    assert "Hush6" not in result.output

@@ -14,15 +14,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.support import e
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate
 
 
-def bundle_of(tmp_path, host, logs, texts=None):
-    packed = base64.b64encode(zlib.compress(json.dumps({"files": {}, "outputs": "", "logs": logs}).encode())).decode()
-    arguments = {"path": str(tmp_path / "b.tar.gz"), "hosts": {"n1": packed}, "texts": texts or {}}
-    task = {"pgha.cluster._support_bundle": arguments}
-    evaluate(tmp_path, {"tasks": [task]}, hosts={"n1": host})
-    with tarfile.open(tmp_path / "b.tar.gz") as bundle:
-        return {member.name: bundle.extractfile(member).read().decode() for member in bundle}
-
-
 @pytest.mark.parametrize(
     "text",
     [
@@ -47,38 +38,45 @@ def test_a_setting_that_only_mentions_passwords_stays():
     assert redacted(text, []) == text
 
 
-def test_the_secrets_of_the_inventory_are_masked_even_beside_a_mistake(tmp_path):
-    host = {
-        "mine": "Hush/1",
-        "pgha_users": [{"name": "a", "password": "{{ mine }}"}, {"name": "b", "password": "{{ typo }}"}],
-        "pgha_poolers": '[{"host": "p", "password": "Hush2"}]',
-        "pgha_hooks": {"webhook": "https://example.com/Hush3"},
-        "pgha_backup": {"s3_key": "Hush4", "repository": "s3"},
-        "secrets_values": {"corosync_key": "Hush5"},
-    }
-    logs = [[2.0, "x", "Hush/1 Hush%2F1 Hush2 https://example.com/Hush3 Hush4 Hush5"], [1.0, "x", "first"]]
-    quote = "n2 does not stream: ERROR:  invalid input syntax for type integer: Hush6"
-    texts = bundle_of(tmp_path, host, logs, {"status.txt": quote, "status.json": json.dumps({"findings": [quote]})})
+HOST = {
+    "mine": "Hush/1",
+    "pgha_users": [{"name": "a", "password": "{{ mine }}"}, {"name": "b", "password": "{{ typo }}"}],
+    "pgha_poolers": '[{"host": "p", "password": "Hush2"}]',
+    "pgha_hooks": {"webhook": "https://example.com/Hush3"},
+    "pgha_backup": {"s3_key": "Hush4", "repository": "s3"},
+    "secrets_values": {"corosync_key": "Hush5"},
+}
+LOGS = [
+    (2.0, "x", "Hush/1 Hush%2F1 Hush2 https://example.com/Hush3 Hush4 Hush5"),
+    (1.0, "kernel", "one: a\ntwo\r\n\nthree\n"),
+    # These secrets are on the line after their keyword.
+    *entries_of("1970-01-01 00:00:03 UTC STATEMENT: ALTER ROLE a PASSWORD\n\t'Hush'\n", "postgresql", 9.0),
+    (4.0, "patroni", "superuser:\n  password: Hush"),
+    *((5.0, "x", line) for line in ("-----BEGIN EC " + "PRIVATE KEY-----", "Hush")),
+]
+QUOTE = "n2 does not stream: ERROR:  invalid input syntax for type integer: Hush6"
+
+
+@pytest.fixture(scope="module")
+def texts(tmp_path_factory):
+    """The files of a bundle."""
+    path = tmp_path_factory.mktemp("bundle") / "b.tar.gz"
+    packed = base64.b64encode(zlib.compress(json.dumps({"files": {}, "outputs": "", "logs": LOGS}).encode())).decode()
+    status = {"status.txt": QUOTE, "status.json": json.dumps({"findings": [QUOTE]})}
+    task = {"pgha.cluster._support_bundle": {"path": str(path), "hosts": {"n1": packed}, "texts": status}}
+    evaluate(path.parent, {"tasks": [task]}, hosts={"n1": HOST})
+    assert path.stat().st_mode & 0o777 == 0o600
+    with tarfile.open(path) as bundle:
+        return {member.name: bundle.extractfile(member).read().decode() for member in bundle}
+
+
+def test_the_secrets_of_the_inventory_are_masked_even_beside_a_mistake(texts):
     assert json.loads(texts["b/status.json"])["findings"] == [texts["b/status.txt"]]
-    assert "Hush" not in "".join(texts.values())
-    assert texts["b/timeline.log"].startswith("1970-01-01T00:00:01.000000Z n1 x: first\n")
+    assert "ALTER ROLE" in texts["b/timeline.log"] and "Hush" not in "".join(texts.values())
     assert json.loads(texts["b/n1/inventory.json"])["pgha_backup"]["repository"] == "s3"
-    assert (tmp_path / "b.tar.gz").stat().st_mode & 0o777 == 0o600
 
 
-def test_each_line_of_a_long_message_has_its_time_host_and_source(tmp_path):
-    logs = [[1.0, "kernel", "one: a\ntwo\r\n\nthree\n"], [2.0, "x", "four"]]
-    assert bundle_of(tmp_path, {}, logs)["b/timeline.log"].splitlines() == [
-        *(f"1970-01-01T00:00:01.000000Z n1 kernel: {text}" for text in ("one: a", "two", "three")),
-        "1970-01-01T00:00:02.000000Z n1 x: four",
-    ]
-
-
-def test_a_secret_on_the_next_line_of_a_log_is_masked(tmp_path):
-    logs = [
-        *entries_of("1970-01-01 00:00:01 UTC STATEMENT: ALTER ROLE a PASSWORD\n\t'Hush'\n", "postgresql", 9.0),
-        (2.0, "patroni", "superuser:\n  password: Hush"),
-        *((3.0, "x", line) for line in ("-----BEGIN EC " + "PRIVATE KEY-----", "Hush")),
-    ]
-    timeline = bundle_of(tmp_path, {}, logs)["b/timeline.log"]
-    assert "ALTER ROLE" in timeline and "Hush" not in timeline
+def test_each_line_of_a_long_message_has_its_time_host_and_source(texts):
+    *lines, following = texts["b/timeline.log"].splitlines()[:4]
+    assert lines == [f"1970-01-01T00:00:01.000000Z n1 kernel: {text}" for text in ("one: a", "two", "three")]
+    assert following.startswith("1970-01-01T00:00:02.000000Z n1 x: ")

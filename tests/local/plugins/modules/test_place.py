@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``place``, run by Ansible on this machine."""
+"""The module ``place``: through Ansible where its action has a part, and otherwise alone."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, run_module
 
 
 class Places:
@@ -33,6 +33,10 @@ class Places:
         result, self.runs = ask_ansible("place", {"files": files}, self.place, flags)
         return result
 
+    def alone(self, *files: dict[str, Any], check_mode: bool = False) -> dict[str, Any]:
+        """Run the module without the action."""
+        return run_module("place", {"files": files}, check_mode=check_mode)
+
 
 @pytest.fixture(name="places")
 def _places(tmp_path: Path) -> Places:
@@ -46,7 +50,7 @@ def test_all_files_take_one_module_run_and_a_second_run_changes_nothing(places: 
         places.one("b", content="no end of line", mode="0755"),
     ]
     paths = [one["path"] for one in files]
-    before = places.run(*files[::2], flags=("--check", "--diff"))
+    before = places.alone(*files[::2], check_mode=True)
     assert (before["changed"], before["placed"]) == (True, paths[::2])
     assert list(places.place.iterdir()) == []
     first = places.run(*files)
@@ -54,8 +58,8 @@ def test_all_files_take_one_module_run_and_a_second_run_changes_nothing(places: 
     assert places.runs == ["place"]
     assert (places.place / "conf/a").read_text(encoding="utf-8") == "grüß dich\n"
     assert (places.place / "b").stat().st_mode & 0o7777 == 0o755
-    second = places.run(*files)
-    assert (second["changed"], second["placed"], places.runs) == (False, [], ["place"])
+    second = places.alone(*files)
+    assert (second["changed"], second["placed"]) == (False, [])
 
 
 def test_manual_changes_are_shown_and_reverted(places: Places) -> None:
@@ -71,7 +75,7 @@ def test_manual_changes_are_shown_and_reverted(places: Places) -> None:
         (f"{mine} 0644\nb\n", f"{mine} 0640\nb\n"),
     ]
     assert (places.place / "a").read_text() == "else\n"
-    done = places.run({**files[0], "backup": True}, *files[1:])
+    done = places.alone({**files[0], "backup": True}, *files[1:])
     assert done["placed"] == [files[0]["path"], files[1]["path"]]
     assert (places.place / "a").read_text() == "a\n"
     assert (places.place / "b").stat().st_mode & 0o7777 == 0o640
@@ -84,14 +88,14 @@ def test_a_file_that_fails_validation_is_not_written(places: Places) -> None:
         places.one("b", content="bad\n", validate="grep -q good %s"),
         places.one("c", content="good\n"),
     ]
-    done = places.run(*files)
+    done = places.alone(*files)
     assert done["failed"] is True
     assert done["msg"].startswith(f"Validation of {files[1]['path']} failed; the file was not changed.")
     assert [path.name for path in places.place.iterdir()] == ["a"]
 
 
 def test_invalid_arguments_are_refused_before_any_write(places: Places) -> None:
-    done = places.run(places.one("a", content="a\n"), places.one("b", content="b\n", mode="u+x"))
+    done = places.alone(places.one("a", content="a\n"), places.one("b", content="b\n", mode="u+x"))
     assert done["failed"] is True
     assert "four octal digits" in done["msg"]
     assert list(places.place.iterdir()) == []

@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 class Node:
     """A running PostgreSQL with its configuration outside the data directory, as on Debian."""
 
-    def __init__(self, postgres: LocalPostgres) -> None:
+    def __init__(self, postgres: LocalPostgres, script: str) -> None:
         place, data = postgres.directory, postgres.data
         self.postgres, self.config, self.log = postgres, place / "etc", place / "log"
         self.permit, self.program = place / PERMIT.name, place / "pgha-start-permit"
@@ -30,13 +30,7 @@ class Node:
         )
         self.plain_start = [postgres.bin / "pg_ctl", "start", "-D", data, "-l", self.log]
         self.debian_start = [*self.plain_start, "-o", f"-c config_file={self.config}/postgresql.conf"]
-        template = PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"
-        variables = {
-            "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
-            "postgresql_config_directory": str(self.config), "postgresql_data_directory": str(self.postgres.data),
-        }  # fmt: skip
-        [[text]] = evaluate(place, {"vars": variables, "tasks": [show_templates([template])]})
-        self.program.write_text(text.replace(str(PERMIT), str(self.permit)))
+        self.program.write_text(script.replace("@PLACE@", str(place)).replace(str(PERMIT), str(self.permit)))
         self.program.chmod(0o755)
         postgres.stop()
         self.must(*self.debian_start)
@@ -61,10 +55,21 @@ class Node:
         wait_until(lambda: self.postgres.sql("SHOW work_mem") == f"{megabytes}MB", 10, "the reload is in effect")
 
 
+@pytest.fixture(name="script", scope="module")
+def _script(tmp_path_factory: pytest.TempPathFactory) -> str:
+    variables = {
+        "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
+        "postgresql_config_directory": "@PLACE@/etc", "postgresql_data_directory": "@PLACE@/primary",
+    }  # fmt: skip
+    task = show_templates([PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"])
+    [[text]] = evaluate(tmp_path_factory.mktemp("script"), {"vars": variables, "tasks": [task]})
+    return text
+
+
 @pytest.fixture(name="node")
-def _node() -> Iterator[Node]:
+def _node(script: str) -> Iterator[Node]:
     with local_postgres() as postgres:
-        yield Node(postgres)
+        yield Node(postgres, script)
 
 
 def test_it_takes_effect_without_a_restart_and_survives_a_crash(node: Node) -> None:

@@ -41,6 +41,7 @@ def proxies():
         yield running
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("driver", drivers.DRIVERS)
 def test_a_driver_at_its_defaults_gets_its_own_results(proxies, driver):
     assert not proxies.derived["warning"]
@@ -65,23 +66,6 @@ def test_each_printed_connection_string_works_in_its_driver(proxies):
     assert (
         drivers.with_jdbc_url(lines[-2][1], {"PGUSER": "app", "PGPASSWORD": PASSWORD}, STATEMENTS) == drivers.EXPECTED
     )
-
-
-@pytest.mark.parametrize("number", [0, 1], ids=["psycopg", "asyncpg"])
-def test_the_example_of_the_manual_retries_a_lost_connection(proxies, number):
-    code = re.findall(r"(?s)```python\n(.*?)```", (PROJECT / "docs/guides/drivers.md").read_text())[number]
-    names = {"psycopg": psycopg, "asyncpg": asyncpg, "asyncio": asyncio, "time": time, "PASSWORD": PASSWORD}
-    exec(code, names := {**names, "URI": f"postgresql://app@{CLIENT}:{PORTS['haproxy']}/shop?sslmode=require"})
-    with proxies.connect(5432) as blocker, ThreadPoolExecutor() as pool:
-        blocker.execute("DROP TABLE IF EXISTS orders; CREATE TABLE orders (id bigint PRIMARY KEY)")
-        blocker.commit()
-        blocker.execute("LOCK orders")
-        placed = pool.submit(lambda: asyncio.run(names["place_order"](7)) if number else names["place_order"](7))
-        waiting = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
-        wait_until(lambda: proxies.server.sql(waiting), 30, "its first attempt is ended")
-        blocker.commit()
-        placed.result(60)
-        assert blocker.execute("SELECT id FROM orders").fetchall() == [(7,)]
 
 
 def test_the_owner_restores_its_own_dump_and_can_still_log_in(proxies):

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import attempt, evaluate
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 NEW: dict[str, Any] = {"generations": None, "configured": False}
@@ -48,13 +48,9 @@ CASES: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
 
 
 @pytest.fixture(name="refusals", scope="module")
-def _refusals(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str | None]:
+def _refusals(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """Check every case in one play, and return the error of each host."""
     role = {"name": "pgha.cluster.stack_drbd", "tasks_from": "check_disk"}
-    check = {
-        "block": [{"ansible.builtin.include_role": role}, show("[inventory_hostname, none]")],
-        "rescue": [show("[inventory_hostname, ansible_failed_result.msg]")],
-    }
     hosts = {
         name: {
             "pgha_primary": name,
@@ -65,14 +61,14 @@ def _refusals(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str | None]
         for name, (found, given, _message) in CASES.items()
     }
     common = {"pgha_disk": "/nonexistent", "pgha_cluster_name": "orders", "ansible_facts": "{{ facts | default({}) }}"}
-    play = {"tasks": [check], "vars": common}
+    play = {"tasks": [attempt({"ansible.builtin.include_role": role})], "vars": common}
     return dict(evaluate(tmp_path_factory.mktemp("disks"), play, "--check", hosts=hosts))
 
 
 @pytest.mark.parametrize("case", CASES)
 def test_a_missing_disk_or_a_node_that_could_not_run_the_service_is_refused(
-    refusals: dict[str, str | None], case: str
+    refusals: dict[str, str], case: str
 ) -> None:
     message, refusal = CASES[case][2], refusals[case]
-    assert (refusal is None) is (not message), refusal
-    assert message in " ".join(str(refusal).split())
+    assert bool(refusal) is bool(message), refusal
+    assert message in " ".join(refusal.split())

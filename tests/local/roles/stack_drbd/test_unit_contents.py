@@ -8,55 +8,31 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
-
-MARK = ".pgha-unfinished"
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate
 
 
-@pytest.fixture(name="directories")
-def _directories(tmp_path: Path) -> tuple[Path, Path]:
-    """The service's directory and an empty file system."""
-    service, disk = tmp_path / "service", tmp_path / "disk"
-    (service / "own").mkdir(parents=True)
-    (service / "own" / ".page").write_text("before")
-    (service / "own" / ".page").chmod(0o640)
+def test_a_new_disk_gets_a_full_copy_an_interrupted_one_is_completed_and_no_other_is_overwritten(tmp_path: Path):
+    service, disks = tmp_path / "service", [tmp_path / name for name in ("new", "interrupted", "used")]
+    new, interrupted, used = disks
+    for disk in disks:
+        (disk / "lost+found").mkdir(parents=True)
+    for directory, text in ((service, "before"), (interrupted, "bef"), (used, "since")):
+        (directory / "own").mkdir(parents=True)
+        (directory / "own/.page").write_text(text)
+    (service / "own/.page").chmod(0o640)
     service.chmod(0o2750)
-    (disk / "lost+found").mkdir(parents=True)
-    return service, disk
+    (interrupted / ".pgha-unfinished").touch()
+    (interrupted / "gone").write_text("too large")
 
-
-def fill(service: Path, disk: Path) -> None:
-    """Run the tasks and assert that they succeed."""
     role = {"name": "pgha.cluster.stack_drbd", "tasks_from": "init_unit_data"}
-    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": role}]}
     given = {
         "pgha_service": {"unit": "web", "packages": [], "directory": str(service)},
-        "__stack_drbd_first_mount": str(disk),
+        "__stack_drbd_first_mount": f"{tmp_path}/{{{{ inventory_hostname }}}}",
     }
     # Extra vars, to override the role's own values.
-    done = play_here(service.parent, play, "-e", json.dumps(given))
-    assert done.returncode == 0, done.stdout + done.stderr
+    play, hosts = {"tasks": [{"ansible.builtin.include_role": role}]}, {disk.name: {} for disk in disks}
+    evaluate(tmp_path, play, "-e", json.dumps(given), hosts=hosts)
 
-
-def test_a_new_disk_gets_a_full_copy_that_is_never_overwritten(directories: tuple[Path, Path]) -> None:
-    service, disk = directories
-    fill(service, disk)
-    assert sorted(one.name for one in disk.iterdir()) == ["lost+found", "own"]
-    page = disk / "own" / ".page"
-    assert (page.read_text(), page.stat().st_mode & 0o7777, disk.stat().st_mode & 0o7777) == ("before", 0o640, 0o2750)
-    # A deploy was interrupted before Pacemaker was configured, or a new cluster reuses the disk.
-    page.write_text("since")
-    fill(service, disk)
-    assert page.read_text() == "since"
-
-
-def test_an_interrupted_copy_is_completed(directories: tuple[Path, Path]) -> None:
-    service, disk = directories
-    (disk / MARK).touch()
-    (disk / "own").mkdir()
-    (disk / "own" / ".page").write_text("bef")
-    (disk / "gone").write_text("too large")
-    fill(service, disk)
-    assert (disk / "own" / ".page").read_text() == "before"
-    assert sorted(one.name for one in disk.iterdir()) == ["lost+found", "own"]
+    assert [(disk / "own/.page").read_text() for disk in disks] == ["before", "before", "since"]
+    assert [sorted(one.name for one in disk.iterdir()) for disk in disks] == [["lost+found", "own"]] * 3
+    assert [path.stat().st_mode & 0o7777 for path in (new, new / "own/.page")] == [0o2750, 0o640]

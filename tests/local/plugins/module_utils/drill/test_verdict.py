@@ -52,7 +52,8 @@ def test_a_broken_or_unchecked_promise_fails(failed, why):
     assert (failed["passed"], why in verdict.headline(failed)) == (False, True), failed["problems"]
 
 
-@pytest.mark.parametrize("width", [1100, 500])
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("width", [500, 1100])
 def test_the_page_shows_text_as_text_and_no_label_covers_another(tmp_path, width):
     (tmp_path / "drill.html").write_text(html.as_html(report(rows=ROWS[:48] + ROWS[51:])), encoding="utf-8")
     page = browser.shown(tmp_path / "drill.html", width)

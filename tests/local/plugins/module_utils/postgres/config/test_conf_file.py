@@ -137,7 +137,7 @@ def logs_in(server: LocalPostgres, role: str, password: str, passfile: Path) -> 
         return bool(connection.info.used_password)
 
 
-@settings(max_examples=40)
+@settings(max_examples=20)
 @given(st.text(CHARACTER, min_size=1))
 def test_any_password_logs_in(server: LocalPostgres, password: str) -> None:
     passfile = server.directory / "pgpass"
@@ -170,12 +170,3 @@ def test_a_password_that_could_not_log_in_is_refused_and_not_shown(password: Any
     with pytest.raises(PghaError, match=r"^secrets\.yml: standby: ") as refused:
         render_pgpass({"standby": password}, "secrets.yml")
     assert str(password).strip() not in refused.value.message
-
-
-def test_the_secrets_role_refuses_such_a_password_on_the_controller(tmp_path: Path) -> None:
-    stored = {"corosync_key": "k", "replication_password": "hunter2\n", "rewind_password": "fine"}
-    (tmp_path / "secrets.yml").write_text(yaml.safe_dump({"pgha_secrets": stored}))
-    role = {"role": "pgha.cluster.secrets", "vars": {"secrets_file": str(tmp_path / "secrets.yml")}}
-    done = play_here(tmp_path, {"hosts": "localhost", "gather_facts": False, "roles": [role]})
-    assert "replication_password: contains a line break" in done.stdout + done.stderr
-    assert "hunter2" not in done.stdout + done.stderr

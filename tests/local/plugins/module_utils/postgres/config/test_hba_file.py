@@ -17,7 +17,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.config_files import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import entries, shadowed, token
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.local.rendering import render
+from ansible_collections.pgha.cluster.tests.support.local.rendering import render_all
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -128,9 +128,9 @@ def test_local_entries_apply_and_cannot_lock_the_cluster_out(tmp_path: Path) -> 
     with local_postgres() as server:
         server.sql(*(f"CREATE ROLE {role} LOGIN PASSWORD '{role != 'root'}'" for role in roles))
         server.sql('CREATE ROLE "my group" ROLE dave')
-        text = render(tmp_path, "postgresql", "pg_hba.conf.j2", LOCKING_OUT)
-        (server.data / "pg_hba.conf").write_text(text)
-        (server.data / "pg_ident.conf").write_text(render(tmp_path, "postgresql", "pg_ident.conf.j2", LOCKING_OUT))
+        hba, ident = render_all(tmp_path, "postgresql", ["pg_hba.conf.j2", "pg_ident.conf.j2"], LOCKING_OUT)
+        (server.data / "pg_hba.conf").write_text(hba)
+        (server.data / "pg_ident.conf").write_text(ident)
         server.stop()
         server.start()
         rejected = set()
