@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import gc
+
 import hypothesis
 import pytest
 
@@ -23,3 +25,8 @@ def pytest_collection_modifyitems(items):
             if item.function in seen:
                 item.add_marker("slow")
             seen.add(item.function)
+
+
+def pytest_collection_finish():
+    """Keep the garbage collector off the imported modules: in each fork, it would copy all their pages."""
+    gc.freeze()

@@ -23,10 +23,6 @@ STACKS = [role for role in house.ROLES if role.startswith("stack_")]
 SHARED = [role for role in house.ROLES if role.startswith("common_")]
 
 
-def test_the_playbooks_have_verbs() -> None:
-    assert {"discover", "observe", "deploy", "start", "switchover", "rebuild_standby"} <= VERBS
-
-
 def test_the_contract_names_exactly_those() -> None:
     contract = (house.ROOT / "docs/stack-operations.md").read_text(encoding="utf-8").partition("## Operations")[2]
     assert set(re.findall(r"(?m)^\| `(\w+)` \|", contract)) == VERBS

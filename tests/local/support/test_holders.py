@@ -33,7 +33,8 @@ def namespaces():
         yield [one.pid for one in started if one.stdout.readline()]
 
 
-@pytest.mark.parametrize("names", [(), ("n2",), ("n1", "n2")])
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("names", [("n1", "n2"), ("n2",), ()])
 def test_it_sees_each_node_that_has_the_address(namespaces, tmp_path, monkeypatch, names):
     monkeypatch.setenv("PYTHONPATH", str(PROJECT / ".collections"))
     own, *nodes = namespaces

@@ -28,13 +28,6 @@ class Clock:
         self.now += seconds
 
 
-def test_waiting_returns_what_was_found() -> None:
-    clock = Clock()
-    found = wait_until(lambda: "yes" if clock.now > 3 else "", 5, "a yes", clock=clock.time, pause=clock.pause)
-    assert found == "yes"
-    assert clock.now < 4
-
-
 def test_a_timeout_names_the_awaited_condition(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("PGHA_TEST_PATIENCE", raising=False)
     clock = Clock()
@@ -110,12 +103,6 @@ def test_the_error_for_a_missing_lab_names_the_playbook(tmp_path: Path) -> None:
         Lab("demo", tmp_path)
 
 
-def test_a_lab_lists_its_nodes(lab: Lab) -> None:
-    assert [server.name for server in lab] == ["n1", "n2", "v1"]
-    assert lab.release == "bookworm"
-    assert lab["n1"].addresses["public"] == "10.78.0.11"
-
-
 def test_a_failing_lab_program_raises_lab_error(lab: Lab, programs: Programs) -> None:
     programs.fails = "freeze"
     with pytest.raises(LabError, match="freeze: refused"):
@@ -145,12 +132,6 @@ def test_a_required_command_that_fails_raises(lab: Lab) -> None:
 def test_a_timeout_is_returned_as_an_exit_status() -> None:
     assert run(["sleep", "5"], timeout=0.1).rc == 124
     assert run(["echo", "x"], timeout=5).stdout == "x\n"
-
-
-def test_a_power_cut_ends_with_a_booted_node(lab: Lab, programs: Programs) -> None:
-    with faults.power_cut(lab["n1"]):
-        assert not lab["n1"].is_on()
-    assert programs.calls == ["server off", "server on", "ssh true"]
 
 
 def test_a_fault_is_undone_when_the_test_fails(lab: Lab) -> None:

@@ -20,6 +20,7 @@ SAY = "import locale, os; import ansible.cli; print(locale.getlocale()[1], os.en
 PACKAGES = {"PYTHONPATH": sysconfig.get_path("purelib")}
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("language", "said"),
     [

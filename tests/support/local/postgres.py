@@ -120,7 +120,7 @@ class LocalPostgres:
 
 
 @functools.cache
-def _new_data_directory(programs: Path, segment_megabytes: int) -> Path:
+def template_cluster(programs: Path, segment_megabytes: int) -> Path:
     """Run initdb once per process, because a copy costs a tenth as much. All copies have one system identifier."""
     directory = Path(tempfile.mkdtemp(prefix="pgha-", dir="/tmp"))
     atexit.register(shutil.rmtree, directory)
@@ -142,11 +142,11 @@ def local_postgres(
         shutil.chown(name, OWNER, OWNER)
         server = LocalPostgres(Path(name), programs)
         try:
-            server.must("/bin/cp", "--archive", _new_data_directory(programs, segment_megabytes), server.data)
+            server.must("/bin/cp", "--archive", template_cluster(programs, segment_megabytes), server.data)
             server.start("shared_buffers = 16MB", "shared_memory_type = mmap", *settings)
             yield server
         finally:
-            for pid_file in server.directory.glob("*/postmaster.pid"):
+            for pid_file in (*server.directory.glob("*/postmaster.pid"), *server.directory.glob("*/*/postmaster.pid")):
                 server.spawn("pg_ctl", "stop", "-D", pid_file.parent, "-m", "immediate").communicate()
             for process in Path("/proc").iterdir():
                 with contextlib.suppress(OSError):

@@ -14,11 +14,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, output_of, run
 from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import base as managers
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
-from ansible_collections.pgha.cluster.plugins.module_utils.site import copy
+from ansible_collections.pgha.cluster.plugins.module_utils.site import copy, traits
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import (
     CLUSTER,
     POSTGRESQL,
@@ -32,7 +33,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site.standby import S
 from ansible_collections.pgha.cluster.plugins.module_utils.site.survey import Survey
 
 from ..servers.lab import wait_until
-from .postgres import LocalPostgres, local_postgres
+from .postgres import LocalPostgres, local_postgres, template_cluster
 
 SETTINGS = ("max_slot_wal_keep_size = 1GB", "wal_keep_size = 64MB", "wal_retrieve_retry_interval = 100ms")
 ROLES = "CREATE ROLE replicator LOGIN REPLICATION", "CREATE ROLE rewinder LOGIN SUPERUSER", "CREATE TABLE t (n int)"
@@ -170,12 +171,20 @@ def _site(server: LocalPostgres, name: str, peer: Peer) -> LocalSite:
 
 
 @contextlib.contextmanager
-def local_sites(**peer: Any) -> Iterator[tuple[LocalSite, LocalSite]]:
+def local_sites(*, real_initdb: bool = False, **peer: Any) -> Iterator[tuple[LocalSite, LocalSite]]:
     """Provide the running primary ``a`` and the empty ``b``.
 
+    :param real_initdb: whether the empty instance that a copy compares its source with comes from initdb, which
+        costs ten times as much as a copy of the template cluster.
     :param peer: how ``b`` sees its source, if not as a cluster of ours.
     """
-    with local_postgres(*SETTINGS) as first:
+    with local_postgres(*SETTINGS) as first, pytest.MonkeyPatch.context() as patch:
+
+        def copy_template(initdb: Sequence[str], failure: str, **options: Any) -> str:
+            return output_of(["cp", "--archive", str(template_cluster(first.bin, 16)), initdb[-1]], failure, **options)
+
+        if not real_initdb:
+            patch.setattr(traits, "output_of", copy_template)
         first.sql(*ROLES)
         second = first.beside("second")
 

@@ -36,6 +36,7 @@ CHECKPOINT;
 """
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("language", "harmless"), [("en", "LOG:  checkpoint complete: wrote"), ("de", "LOG:  Checkpoint komplett: ")]
 )

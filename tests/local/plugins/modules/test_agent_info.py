@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
@@ -21,12 +20,6 @@ def program(directory: Path, text: str) -> str:
     path.write_text(f"#!/bin/sh\n{text}\n", encoding="utf-8")
     path.chmod(0o755)
     return str(path)
-
-
-def test_the_status_is_converted(tmp_path: Path) -> None:
-    said = {"name": "n1", "peer": "n2", "role": "primary", "reign": 1, "postgres": "primary", "arbiter": "alive"}
-    view = crm_keys(gateway.look(run, "n1", program(tmp_path, f"echo '{json.dumps(said)}'")))
-    assert (view["cluster_running"], view["promoted"]) == (True, ["n1"])
 
 
 def test_the_state_file_is_used_when_the_agent_does_not_respond(

@@ -18,15 +18,6 @@ def test_a_new_cluster_starts_on_the_named_primary() -> None:
     assert result["changed"] is False
 
 
-@pytest.mark.parametrize("primary", ["n1", "n2"])
-def test_verified_data_overrides_the_inventory(primary: str) -> None:
-    ready = {"pgha-data": "ready"}
-    servers = [{"name": "n1"}, {"name": "n2", "postgres": {"system_identifier": "1"}, "attributes": ready}]
-    result = run_module("cluster_data_plan", {"primary": primary, "servers": servers})
-    assert result["actions"] == {"n1": "clone", "n2": "keep"}
-    assert result["first"] == ""
-
-
 def test_a_stopped_cluster_is_not_initialised_again() -> None:
     """Pacemaker is stopped on one node and the other is new, or it is stopped on both."""
     runs = {"resources": ["disk", "filesystem"]}

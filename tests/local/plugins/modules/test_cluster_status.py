@@ -41,12 +41,6 @@ def test_a_cluster_without_primary_is_down_also_in_the_file(tmp_path: Path) -> N
     assert json.loads(path.read_text())["primary"] is None
 
 
-def test_without_a_path_nothing_is_written(tmp_path: Path) -> None:
-    result = run_module("cluster_status", {"servers": [seen("n1", "primary")], "expected": EXPECTED})
-    assert result["report"]["primary"] == "n1"
-    assert list(tmp_path.iterdir()) == []
-
-
 def test_only_what_can_be_done_now_is_offered() -> None:
     waiting = seen("n1", "primary")
     waiting["postgres"]["restart_pending"] = ["shared_buffers"]

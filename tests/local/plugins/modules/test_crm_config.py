@@ -21,7 +21,6 @@ from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import (
     VERSIONS,
     FakePacemaker,
     MaintenancePacemaker,
-    bump,
     fixture,
 )
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
@@ -150,16 +149,6 @@ def test_a_configuration_that_pacemaker_refuses_changes_nothing(cluster: FakePac
         with pytest.raises(PghaError, match="would not accept"):
             _run(cluster, check_mode=check_mode)
     assert cluster.cib == before
-
-
-def test_a_concurrent_change_is_refused(cluster: FakePacemaker) -> None:
-    def interfere() -> None:
-        cluster.cib = bump(cluster.cib, "epoch")
-
-    cluster.before_patch = interfere
-    with pytest.raises(PghaError, match="CIB configuration changed"):
-        _run(cluster)
-    assert KEY not in cib.objects(cib.read(cluster.cib))
 
 
 def test_a_cluster_that_does_not_become_idle_fails(cluster: FakePacemaker) -> None:

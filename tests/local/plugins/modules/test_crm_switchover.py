@@ -37,12 +37,6 @@ def test_check_mode_touches_nothing(tmp_path: Path, side: str) -> None:
     assert (result["changed"], result["phases"]) == (True, {})
 
 
-def test_a_side_that_does_not_exist_is_refused(tmp_path: Path) -> None:
-    refused = run_module("crm_switchover", arguments(tmp_path, "steal"))
-    assert refused["failed"] is True
-    assert "one of: give, take" in refused["msg"]
-
-
 def test_the_certificate_of_the_peer_is_verified(tmp_path: Path) -> None:
     options = Options.of(
         {

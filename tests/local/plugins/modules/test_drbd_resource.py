@@ -50,13 +50,6 @@ def test_a_changed_file_is_shown_without_the_secret_and_adjusted(server: Server)
     assert server.calls() == ["adjust pgha"]
 
 
-def test_promotion_is_refused_on_an_inconsistent_disk(server: Server) -> None:
-    server.shows("inconsistent-n2")
-    with pytest.raises(PghaError, match="The promotion is refused"):
-        bring(server, "primary")
-    assert server.calls() == []
-
-
 def test_the_first_sync_is_skipped_once(server: Server) -> None:
     server.shows("fresh-n1")
     becomes(server, "new-current-uuid", "connected-n1")

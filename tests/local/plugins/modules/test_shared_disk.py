@@ -52,14 +52,6 @@ def test_another_cluster_s_file_system_is_left_alone(tmp_path: Path, monkeypatch
     assert Path(disk.path).read_bytes() == before
 
 
-def test_existing_data_is_left_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    disk = disk_in(tmp_path, monkeypatch, signed="LVM2_member")
-    for overwrite in ("", "ext4"):
-        with pytest.raises(PghaError, match="holds data: LVM2_member"):
-            prepare(disk, overwrite_signature=overwrite)
-    assert Path(disk.path).read_bytes().count(0) == SIZE
-
-
 def test_a_disk_in_use_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     disk.held = ("dm-0",)

@@ -69,6 +69,7 @@ def wait_past_patience(proxies):
     wait_until(lambda: asked() > before + 6 * 6, 60, "six rounds of checks have passed")
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("fault", ["stale", "stopped", "unmanaged"])
 def test_a_monitoring_fault_affects_no_client_until_another_node_is_primary(proxies, fault):
     with proxies.connect(WRITE_PORT) as writer, session_on_the_standby(proxies) as reader:

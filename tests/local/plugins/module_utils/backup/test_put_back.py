@@ -177,19 +177,28 @@ def test_its_tables_are_put_back(site, mistake, tables):
     assert sql("""BEGIN; INSERT INTO "user" (name) VALUES ('new') RETURNING id > 40; ROLLBACK""") == "t"
 
 
-@pytest.mark.slow_variants
-@pytest.mark.parametrize("to_file", [False, True])
-def test_a_table_that_others_refer_to_comes_back_with_all_that_went_with_it(site, to_file):
-    name = site.database(REFERRED_TO)
-    before, dump = site.contents(name), str(site.server.directory / "it's.dump") if to_file else ""
-    unlink = "" if to_file else "SELECT lo_unlink(oid) FROM pg_largeobject_metadata"
-    chosen = {"schemas": ["Old Stuff"]} if to_file else {}
-    mistake = 'DROP SCHEMA "Old Stuff" CASCADE' if to_file else f'DROP TABLE "Old Stuff"."it\'s 100%" CASCADE; {unlink}'
-    site.recover(name, mistake, *([] if to_file else ["it's 100%"]), dump=dump, **chosen)
+def test_partitions_heirs_and_a_table_that_others_refer_to_come_back_with_all_that_went_with_them(site):
+    name = site.database(PARTITIONED, REFERRED_TO)
+    before = site.contents(name)
+    unlink = "SELECT lo_unlink(oid) FROM pg_largeobject_metadata"
+    mistake = f"""DROP TABLE events, base, "Old Stuff"."it's 100%" CASCADE; {unlink}"""
+    site.recover(name, mistake, "events", "base", "it's 100%")
     assert site.put_back()[1] == []
     assert site.contents(name) == before
     assert site.server.sql("TABLE last", database=name) == "1|1|1"
+    assert site.server.sql("TABLE heir", database=name) == site.in_copy("TABLE heir") == "1||2|3"
     assert "already exists" in site.put_back(status=3)[1][0]
+
+
+@pytest.mark.slow
+def test_so_do_a_schema_and_single_partitions_and_heirs_from_a_dump_file(site):
+    name = site.database(PARTITIONED, REFERRED_TO)
+    before, dump = site.contents(name), str(site.server.directory / "it's.dump")
+    mistake = 'DROP SCHEMA "Old Stuff" CASCADE; DROP TABLE old, heir, plain; DELETE FROM new WHERE id > 9'
+    site.recover(name, mistake, "events", "heir", "plain", schemas=["Old Stuff"], dump=dump)
+    assert site.put_back()[1] == []
+    assert site.contents(name) == before
+    assert site.server.sql("TABLE last", "TABLE heir", database=name).split() == ["1|1|1", "1||2|3"]
 
 
 @pytest.mark.slow
@@ -200,23 +209,6 @@ def test_what_needs_a_table_that_was_not_chosen_is_named(site):
     assert re.search("for lack of a table that was not chosen, are: .*lines_head_fkey .*public.labels", said), said
     assert site.put_back()[1] == []
     assert site.server.sql("TABLE lines", database=name) == "1|1"
-
-
-@pytest.mark.slow_variants
-@pytest.mark.parametrize(
-    ("mistake", "tables"),
-    [
-        ("DROP TABLE events, base CASCADE", "events base"),
-        ("DROP TABLE old, heir, plain; DELETE FROM new WHERE id > 9", "events heir plain"),
-    ],
-)
-def test_partitions_and_heirs(site, mistake, tables):
-    name = site.database(PARTITIONED)
-    before = site.contents(name)
-    site.recover(name, mistake, *tables.split())
-    assert site.put_back()[1] == []
-    assert site.contents(name) == before
-    assert site.server.sql("TABLE heir", database=name) == site.in_copy("TABLE heir") == "1||2|3"
 
 
 @pytest.mark.slow

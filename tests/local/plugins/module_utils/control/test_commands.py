@@ -150,6 +150,7 @@ def test_it_outlives_its_session_and_excludes_a_second_one(pair):
     wait_until(lambda: pair.promoted() and not pair.paused(), 30, "it has completed")
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("node", NODES)
 def test_the_target_resumes_pgbouncer_if_the_primarys_side_dies(pair, node):
     (pair.directory / "hold").touch()

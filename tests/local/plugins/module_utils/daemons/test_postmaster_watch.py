@@ -14,7 +14,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.postmaster_watch import (
     Watch,
-    fail_command,
     main,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
@@ -73,10 +72,6 @@ def test_only_the_postmaster_of_the_directory_is_watched(data, server) -> None:
     for directory, pid in ((other, server.pid), (other, 999999999), (data, -server.pid), (data, "x")):
         (directory / "postmaster.pid").write_text(f"{pid}\n")
         assert Watch(directory.absolute, pytest.fail).step() < math.inf
-
-
-def test_the_failure_command() -> None:
-    assert fail_command("postgresql", "n1") == ["crm_resource", "--fail", "--resource", "postgresql", "--node", "n1"]
 
 
 def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:

@@ -61,6 +61,7 @@ def codes(one: dict[str, Any], cluster: Cluster) -> set[str]:
     return {reason["code"] for reason in look(run, [one], "n2", cluster)["n1"]["reasons"]}
 
 
+@pytest.mark.slow_variants
 @AGENTS
 @pytest.mark.parametrize(("options", "events"), [({}, []), ({"pcmk_reboot_action": "reboot"}, ["resumed 101"])])
 def test_pacemaker_resumes_a_suspended_vm_only_if_told_to_reboot(
@@ -71,6 +72,7 @@ def test_pacemaker_resumes_a_suspended_vm_only_if_told_to_reboot(
     assert hypervisor.events == events
 
 
+@pytest.mark.slow_variants
 @AGENTS
 def test_pgha_agent_boots_a_vm_that_it_stopped_and_never_resumes_one(hypervisor: Hypervisor, agent: str) -> None:
     one = device(hypervisor, agent)
@@ -98,6 +100,7 @@ def test_a_fence_test_boots_the_vm_that_pacemaker_leaves_off(hypervisor: Hypervi
     assert hypervisor.events == ["stopped 101", "booted 101"]
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(("options", "power"), [({}, "on"), ({"login_timeout": 9}, "on"), ({"shell_timeout": 1}, "")])
 def test_a_request_may_take_more_than_three_seconds_unless_limited(
     hypervisor: Hypervisor, options: dict[str, int], power: str
@@ -106,7 +109,8 @@ def test_a_request_may_take_more_than_three_seconds_unless_limited(
     assert gateway.power("fence_pve", device(hypervisor, "fence_pve", **options)["params"], run, 60) == power
 
 
-@pytest.mark.parametrize("name", ["101", "db one; 2:a"])
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("name", ["db one; 2:a", "101"])
 @pytest.mark.parametrize(("key", "host_argument"), [("plug", "port"), ("port", "plug")])
 def test_the_named_vm_is_fenced_whatever_the_parameter_order(
     hypervisor: Hypervisor, name: str, key: str, host_argument: str
@@ -127,6 +131,7 @@ def test_a_fence_test_from_before_the_added_parameters_still_counts(hypervisor: 
     assert "tested" in codes(one, dataclasses.replace(PAIR, attributes={"n1": {"pgha-fence-tested": mark}}))
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("delay", "nodes", "race"),
     [("1s", NODES, True), ("60s", NODES, False), ("0", NODES, False), ("1s", NODES | {"n3"}, False)],

@@ -65,12 +65,16 @@ def test_there_and_back_under_load(pair):
 
 
 @pytest.mark.slow_variants
-@pytest.mark.parametrize("error", [Killed(), PghaError("The connection is lost.")], ids=["killed", "failed"])
-def test_a_promotion_that_is_interrupted_after_any_change_is_settled(pair, monkeypatch, error):
+@pytest.mark.parametrize(
+    ("error", "stride"),
+    [(Killed(), 3), (Killed(), 1), (PghaError("The connection is lost."), 3)],
+    ids=["killed at every third", "killed", "failed"],
+)
+def test_a_promotion_that_is_interrupted_after_any_change_is_settled(pair, monkeypatch, error, stride):
     with Writers(pair).running() as writers:
         pair.follow()
         back, outcomes = False, set()
-        for number in itertools.count(1, 1 if isinstance(error, Killed) else 3):
+        for number in itertools.count(1, stride):
             proof = pair.compare(back=back)
             with monkeypatch.context() as patch:
                 stop_at(patch, number, error)

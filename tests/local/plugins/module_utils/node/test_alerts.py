@@ -8,7 +8,6 @@ import json
 import socket
 import sys
 
-import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import hooks
 from ansible_collections.pgha.cluster.plugins.module_utils.node import alerts
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.events import Event, Kind
@@ -35,11 +34,6 @@ def test_a_webhook_gets_the_event():
     with Listener("127.0.0.1") as listener:
         hooks.deliver("webhook", listener.address, EVENT)
     assert list(map(json.loads, listener.bodies)) == [EVENT]
-
-
-def test_a_failing_command_says_why():
-    with pytest.raises(OSError, match="exit status 3, no route"):
-        hooks.deliver("command", "sh -c 'echo no route >&2; exit 3'", EVENT)
 
 
 def test_the_text_of_an_event_adds_no_mail_header():

@@ -53,7 +53,6 @@ class Pair:
         for name in self.names:
             home = first.directory / name
             first.must("/bin/mkdir", home)
-            first.must("pg_basebackup", "-D", home / "primary", "-c", "fast", "--no-sync")
             self.servers[name] = replace(first, directory=home)
             places = {
                 kind: str(tmp_path / f"{name}-{kind}")
@@ -67,9 +66,10 @@ class Pair:
             self.instances[name] = Instance(
                 str(data), f"{data}/postgresql.conf", f"{home}/log", "5432", str(home), str(home)
             )
+        first.must("pg_basebackup", "-D", "n1/primary", "-c", "fast", "--no-sync")
         # The others are copies of the first, as after a clone.
         for name in names[1:]:
-            first.must("/bin/sh", "-c", f"rm -r {name}/primary && cp -a n1/primary {name}/")
+            first.must("/bin/cp", "--archive", "n1/primary", name)
         Store(self.settings["n1"]).update(lambda record: election.forced(record, "n1", 0))
         self.guards = {name: self.guard(name) for name in self.names}
         for name in self.names:
@@ -168,23 +168,19 @@ def test_a_standby_is_dropped_only_after_it_has_stored_that_and_is_admitted_agai
     pair.until(lambda: pair.record("n2").last_followed and pair.record("n2").config.admitted, "it is admitted again")
 
 
-def test_a_former_primary_follows_after_a_shutdown_and_its_slots_are_dropped(pair):
-    pair.resource("n1").demote()
-    pair.promote("n2")
+def test_a_former_primary_withdraws_its_claim_when_its_successor_runs_and_follows_without_its_slots(pair):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(guard, "QUIET_SECONDS", 600)
+        pair.resource("n1").demote()
+        pair.guards["n1"].step()
+        assert pair.attributes["n1", "postgresql-status"] == "PRI"
+        pair.promote("n2")
+        pair.guards["n1"].step()
+        assert [pair.attributes[name, "postgresql-status"] for name in NAMES] == ["STOP", "PRI"]
     pair.resource("n1").monitor(probe=False)
     pair.until(lambda: "n1" in pair.record("n1").config.admitted, "it is admitted")
     assert pair.servers["n1"].sql("SELECT count(*) FROM pg_replication_slots") == "0"
     assert pair.servers["n2"].sql("SELECT sync_state FROM pg_stat_replication") == "sync"
-
-
-def test_a_former_primary_withdraws_its_claim_when_its_successor_runs(pair, monkeypatch):
-    monkeypatch.setattr(guard, "QUIET_SECONDS", 600)
-    pair.resource("n1").demote()
-    pair.guards["n1"].step()
-    assert pair.attributes["n1", "postgresql-status"] == "PRI"
-    pair.promote("n2")
-    pair.guards["n1"].step()
-    assert [pair.attributes[name, "postgresql-status"] for name in NAMES] == ["STOP", "PRI"]
 
 
 def test_a_former_primary_with_more_wal_is_locked_out(pair, caplog):
@@ -211,6 +207,7 @@ def test_a_primary_that_was_replaced_is_stopped_and_with_a_watchdog_reset(pair):
     assert instance.lock.exists()
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("hanging", ["cibadmin", "corosync-quorumtool"])
 def test_a_standby_that_was_dropped_while_a_tool_hung_is_not_promoted(pair, hanging):
     primary = pair.servers["n1"]
@@ -227,7 +224,8 @@ def test_a_standby_that_was_dropped_while_a_tool_hung_is_not_promoted(pair, hang
     assert "not proven to have every acknowledged commit" in pair.request_promotion("n2", skipping=150)
 
 
-@pytest.mark.parametrize("with_copy", [False, True])
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("with_copy", [True, False])
 def test_a_primary_whose_record_is_damaged_removed_or_older_stays_synchronous(pair, with_copy):
     file, files = pair.record_file("n1"), ConfFiles(pair.settings["n1"], pair.instances["n1"])
 
@@ -290,13 +288,6 @@ def test_a_report_that_the_other_node_has_lost_is_sent_again(pair):
     assert pair.reports["n2"] != old
     pair.outdated["n2"] = old
     pair.until(lambda: pair.record("n2").config.admitted == {"n2": store.token()}, "it is admitted again")
-
-
-def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(pair):
-    files = ConfFiles(pair.settings["n2"], pair.instances["n2"])
-    assert files.set_upstream(Upstream("n1"))
-    assert not files.set_upstream(Upstream("n1"))
-    assert "application_name=n2" not in files.recovery.read_text()
 
 
 def test_a_checkpointer_that_is_stopped_has_not_reloaded(pair):
@@ -413,3 +404,12 @@ def test_a_winner_that_was_promoted_unseen_keeps_the_term(pair):
     pair.guards["n2"].step()
     assert not pair.guards["n2"]._last.unpromoted
     assert "not proven" in pair.request_promotion("n1", skipping=30)
+
+
+def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(tmp_path):
+    place = str(tmp_path)
+    settings = Settings("n2", place, dict.fromkeys(NAMES, place), owner="", timeouts_file=f"{place}/timeouts")
+    files = ConfFiles(settings, Instance(place, f"{place}/postgresql.conf", f"{place}/log", "5432", place, place))
+    assert files.set_upstream(Upstream("n1"))
+    assert not files.set_upstream(Upstream("n1"))
+    assert "application_name=n2" not in files.recovery.read_text()

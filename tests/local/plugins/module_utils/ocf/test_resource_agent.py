@@ -138,12 +138,17 @@ def test_the_metadata_names_every_parameter_of_a_released_cib():
     assert {*released.split(), "primary_conninfo_opt", "replication_slot_name", "restart_on_promote"} <= names
 
 
-def test_every_start_is_that_of_a_standby_whatever_alter_system_has_set(node):
-    """K3."""
+def test_a_frozen_client_does_not_delay_the_stop_and_every_start_is_that_of_a_standby(node):
+    """K3: whatever ALTER SYSTEM has set."""
     node.promote()
+    node.server.sql("ALTER SYSTEM SET wal_sender_timeout = 0", "SELECT pg_reload_conf()")
+    node.server.must("/bin/mkdir", "received")
+    client = node.server.spawn("pg_receivewal", "-D", "received")
+    wait_until(lambda: node.server.sql("SELECT state FROM pg_stat_replication") == "streaming", 30, "it streams")
+    client.send_signal(signal.SIGSTOP)
     node.server.sql("ALTER SYSTEM SET recovery_target_timeline = 'current'", "ALTER SYSTEM SET work_mem = '5MB'")
     node.must("stop")
-    assert not node.lock.exists()
+    assert not node.lock.exists(), "the shutdown was not clean"
     node.must("start")
     shown = node.server.sql("SELECT pg_is_in_recovery()", "SHOW recovery_target_timeline", "SHOW work_mem")
     assert shown.split() == ["t", "latest", "5MB"]
@@ -161,6 +166,7 @@ def test_a_limit_is_lowered_only_by_a_restart_in_place(node):
     assert node.server.sql("SHOW max_connections") == "8"
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("meanwhile", [supersede, lambda node: node.must("stop")], ids=["superseded", "stopped"])
 def test_a_primary_that_may_have_been_replaced_is_not_restarted_in_place(node, meanwhile):
     """S2."""
@@ -230,15 +236,6 @@ def test_without_a_free_connection_slot_it_monitors_and_promotes(node):
         with node.guard():
             node.must("promote")
         node.must("monitor", PROMOTED)
-
-
-def test_a_primary_is_healthy_without_the_guard_and_fails_if_its_postmaster_hangs(node):
-    node.promote()
-    node.must("monitor", PROMOTED, OCF_RESKEY_CRM_meta_interval="10000")
-    postmaster = Processes(node.server.data).postmaster()
-    os.kill(postmaster, signal.SIGSTOP)
-    assert "accepts no connection" in node.must("monitor", ERROR, OCF_RESKEY_CRM_meta_timeout="2000")
-    os.kill(postmaster, signal.SIGCONT)
 
 
 def test_a_crashed_primary_starts_only_while_it_knows_of_no_successor(node):
@@ -324,17 +321,17 @@ def test_the_slots_of_the_other_nodes_retain_the_wal_from_before_the_promotion(n
     assert node.server.sql(f"SELECT slot_name, restart_lsn <= '{divergence}' FROM pg_replication_slots") == "pgha_n2|t"
 
 
-def test_a_frozen_replication_client_does_not_delay_the_stop(node):
+def test_a_primary_is_healthy_without_the_guard_needs_no_forcing_and_fails_if_its_postmaster_hangs(node):
     node.promote()
-    node.server.sql("ALTER SYSTEM SET wal_sender_timeout = 0", "SELECT pg_reload_conf()")
-    node.server.must("/bin/mkdir", "received")
-    client = node.server.spawn("pg_receivewal", "-D", "received")
-    wait_until(lambda: node.server.sql("SELECT state FROM pg_stat_replication") == "streaming", 30, "it streams")
-    client.send_signal(signal.SIGSTOP)
-    node.must("stop")
-    assert not node.lock.exists(), "the shutdown was not clean"
+    node.must("monitor", PROMOTED, **RECURRING)
+    assert not operator.force(node.settings, lambda *_given, **_options: Completed(102, "", ""))
+    postmaster = Processes(node.server.data).postmaster()
+    os.kill(postmaster, signal.SIGSTOP)
+    assert "accepts no connection" in node.must("monitor", ERROR, OCF_RESKEY_CRM_meta_timeout="2000")
+    os.kill(postmaster, signal.SIGCONT)
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(("header", "kept"), [("", True), (conf_files.HEADER, False)])
 def test_without_a_term_only_the_upstream_of_the_former_agent_is_kept(node, header, kept):
     node.store.write(Record())
@@ -344,11 +341,7 @@ def test_without_a_term_only_the_upstream_of_the_former_agent_is_kept(node, head
     assert node.server.sql("SHOW primary_conninfo") == (upstream if kept else "")
 
 
-def test_forcing_a_running_primary_changes_nothing(node):
-    node.promote()
-    assert not operator.force(node.settings, lambda *_given, **_options: Completed(102, "", ""))
-
-
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(("follows_from", "lockout"), [(0, Lockout.CRASHED_AS_PRIMARY), (1, Lockout.AHEAD_OF_PRIMARY)])
 def test_status_recognises_why_a_node_is_locked_out(node, follows_from, lockout):
     supersede(node)

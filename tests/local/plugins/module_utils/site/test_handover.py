@@ -174,7 +174,7 @@ def test_a_promotion_that_no_playbook_waits_for_is_abandoned(ours):
     ],
 )
 def test_a_source_is_refused_before_anything_is_copied(statement, why):
-    with local_sites(**FOREIGN) as (a, b):
+    with local_sites(**FOREIGN, real_initdb=True) as (a, b):
         a.server.sql(statement, "SELECT pg_reload_conf()")
         with pytest.raises(PghaError, match=why):
             b.copy()

@@ -36,6 +36,7 @@ def when_asked(site, act):
     return replace(site.promotion(), progress=lambda text: "stop the source now" in text and left and left.pop()())
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("archives", [False, True])
 def test_a_watched_shutdown_is_proof_and_a_crash_is_not(archives):
     with foreign_on_tcp() as (a, b, listen), b.service():

@@ -14,16 +14,10 @@ from ansible_collections.pgha.cluster.tests.support.local.sites import local_sit
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
-def follow(a, b):
-    wait_until(lambda: a.view.get("followers") is not None, 30, "the source announces itself")
-    b.copy()
-    wait_until(lambda: b.view.get("streaming"), 30, "it streams")
-
-
 def test_a_forced_promotion_disables_and_reports_them_however_often_it_is_interrupted(monkeypatch):
     with local_sites() as (a, b), publisher_of(a.server) as publisher:
         with a.service(), b.service():
-            follow(a, b)
+            b.must_follow(a)
         b.standby.configure(b.config.state(), "")
         wait_until(lambda: a.server.sql("SELECT count(*) FROM pg_stat_replication") == "0", 30, "the link is down")
         publisher.deliver()
@@ -47,7 +41,7 @@ def test_a_forced_promotion_disables_and_reports_them_however_often_it_is_interr
 
 def test_after_a_planned_promotion_they_continue_without_a_gap():
     with local_sites() as (a, b), publisher_of(a.server) as publisher, a.service(), b.service():
-        follow(a, b)
+        b.must_follow(a)
         publisher.server.sql("CREATE TABLE done ()")
         loop = "WHILE NOT EXISTS (TABLE done) LOOP INSERT INTO feed SELECT FROM pg_sleep(0.005); COMMIT; END LOOP"
         with publisher.server.spawn("psql", "-c", f"DO $$ BEGIN {loop}; END $$") as writer:

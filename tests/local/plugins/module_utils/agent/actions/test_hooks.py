@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-import http.server
 import json
 import os
-import queue
 import threading
 from email import message_from_string
 from pathlib import Path
@@ -19,7 +17,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks import Alerts
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Hooks
 from ansible_collections.pgha.cluster.plugins.module_utils.common import hooks as delivery
-from ansible_collections.pgha.cluster.plugins.module_utils.common.hooks import mail_of
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import wait_until
 
 EVENT: dict[str, Any] = {"number": 1, "time": 1700000000.0, "kind": "decided", "action": "fence", "text": "it is lost"}
@@ -42,27 +39,6 @@ def test_a_command_receives_the_event_on_stdin(tmp_path: Path) -> None:
     assert failed == []
 
 
-def test_a_webhook_is_posted_to() -> None:
-    taken: queue.Queue[dict[str, Any]] = queue.Queue()
-
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_POST(self) -> None:  # the library's name
-            taken.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-            self.send_response(204)
-            self.end_headers()
-
-        def log_message(self, *_arguments: Any) -> None:
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        failed: list[str] = []
-        Alerts(Hooks(webhook=f"http://127.0.0.1:{server.server_port}/x"), "n1", failed.append)(EVENT)
-        assert taken.get(timeout=10)["action"] == "fence"
-        server.shutdown()
-    assert failed == []
-
-
 def test_a_mail_goes_to_the_local_mta(tmp_path: Path) -> None:
     out = tmp_path / "out"
     sendmail = program(tmp_path / "sendmail", f'echo "$@" > {out}.arguments; cat > {out}.new; mv {out}.new {out}\n')
@@ -73,11 +49,6 @@ def test_a_mail_goes_to_the_local_mta(tmp_path: Path) -> None:
     assert mail["Subject"] == "[pgha] n1: fence"
     assert "it is lost" in mail.get_payload()
     assert (tmp_path / "out.arguments").read_text() == "-t -i\n"
-
-
-def test_an_event_cannot_inject_a_mail_header() -> None:
-    mail = message_from_string(mail_of("dba@example.org", {**EVENT, "server": "n1", "action": "x\nBcc: a@b.c"}))
-    assert mail["Bcc"] is None
 
 
 def test_a_failed_hook_is_reported_and_the_next_event_is_delivered(tmp_path: Path) -> None:

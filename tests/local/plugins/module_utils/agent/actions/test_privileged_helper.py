@@ -291,6 +291,7 @@ def test_a_failure_is_an_exit_status(
     assert subject.main() == 0
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("strict", [False, True])
 def test_it_promotes_only_the_winner_of_the_term(config: dict[str, Any], tmp_path: Path, strict: bool) -> None:
     """S1."""

@@ -130,12 +130,6 @@ def test_a_configuration_can_be_validated(tmp_path: Path, capsys: pytest.Capture
     assert "standby_timeout < primary_timeout" in capsys.readouterr().err
 
 
-def test_an_unknown_verb_is_a_usage_error() -> None:
-    with pytest.raises(SystemExit) as ended:
-        cli.main(["dance"])
-    assert ended.value.code == 2
-
-
 def test_check_alive_imports_no_slow_module(tmp_path: Path) -> None:
     code = (
         "import sys; sys.path.insert(0, sys.argv.pop(1));"

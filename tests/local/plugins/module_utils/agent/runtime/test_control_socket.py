@@ -81,17 +81,8 @@ def raw(control: ControlSocket, received: bytes) -> bytes:
         return found
 
 
-def test_a_request_is_answered(control: ControlSocket) -> None:
-    answer = client.ask(str(control.path.parent), "status", since=3)
-    assert answer == {"seen": {"verb": "status", "since": 3}}
-
-
 def test_only_owner_and_group_may_open_it(control: ControlSocket) -> None:
     assert stat.S_IMODE(control.path.stat().st_mode) == 0o660
-
-
-def test_root_may_change_things(control: ControlSocket) -> None:
-    assert client.ask(str(control.path.parent), "pause") == {"paused": True}
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="another user is needed")

@@ -44,7 +44,7 @@ def test_two_agents_form_a_cluster_and_switch_over(tmp_path: Path) -> None:
     with agents(tmp_path) as (one, two):
         form_cluster(one, two)
         lines: list[str] = []
-        tracker = OperationTracker(one.ask, lines.append)
+        tracker, before = OperationTracker(one.ask, lines.append), len(one.server.vip_updates)
         assert tracker.track("switchover", 10) == 0
         assert tracker.result["primary"] == "n2"
         assert tracker.result["milliseconds"] < 5000
@@ -54,6 +54,8 @@ def test_two_agents_form_a_cluster_and_switch_over(tmp_path: Path) -> None:
         await_status(one, role="standby", reign=2, postgres="standby", wanted="")
         assert Action.OFFER in one.server.done
         assert Action.FENCE not in one.server.done + two.server.done
+        offered = next(update for update in one.server.vip_updates[before:] if update.record.offered)
+        assert offered.postgres is Postgres.PRIMARY, "the write VIP is released before PostgreSQL stops"
 
 
 def test_invalid_datagrams_are_ignored(tmp_path: Path) -> None:
@@ -166,13 +168,10 @@ def test_a_command_is_refused_while_the_state_file_cannot_be_written(tmp_path: P
     agent = start_agent(data, server)
     try:
         wait_until(lambda: has_status(agent, role="out"), "it has polled")
-        state = Path(data["state_directory"])
-        # A directory in place of the temporary file acts like a full disk, even for root.
-        (state / ".record.json.new").mkdir()
-        with pytest.raises(RefusedError, match="record"):
-            agent.ask("init")
-        assert agent.status()["role"] == "out"
-        (state / ".record.json.new").rmdir()
+        with full_disk(agent):
+            with pytest.raises(RefusedError, match="record"):
+                agent.ask("init")
+            assert agent.status()["role"] == "out"
         agent.ask("init")
         await_status(agent, role="primary", write=True)
     finally:
@@ -243,15 +242,6 @@ def test_vrrp_changes_reach_the_collector(tmp_path: Path) -> None:
         with (Path(one.run_directory) / FIFO).open("w", encoding="ascii") as keepalived:
             keepalived.write('INSTANCE "watch" MASTER 100\n')
         wait_until(lambda: one.server.notices == [("watch", "MASTER")], "the collector has the change")
-
-
-def test_an_offer_releases_the_write_vip_before_postgresql_stops(tmp_path: Path) -> None:
-    with agents(tmp_path) as (one, two):
-        form_cluster(one, two)
-        before = len(one.server.vip_updates)
-        assert OperationTracker(one.ask, lambda _line: None).track("switchover", 10) == 0
-        first = next(o for o in one.server.vip_updates[before:] if o.record.offered)
-        assert first.postgres is Postgres.PRIMARY
 
 
 def test_clients_keep_writing_during_the_checkpoint_of_a_switchover(tmp_path: Path) -> None:

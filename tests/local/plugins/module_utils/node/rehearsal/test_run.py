@@ -116,14 +116,14 @@ def deploy_roles(server):
 
 @pytest.fixture
 def pair():
-    with local_postgres() as first, local_postgres() as second, socket.socket() as reserved:
+    with local_postgres() as first, socket.socket() as reserved:
         reserved.bind(("127.0.0.3", 0))
         first.stop()
-        second.stop()
+        first.must("/bin/mkdir", "second")
+        second = replace(first, directory=first.directory / "second")
         authority, port = issue("authority"), reserved.getsockname()[1]
         primary = configure(replace(first, port=port), "n1", authority)
         deploy_roles(primary.server)
-        shutil.rmtree(second.data)
         primary.server.must("pg_basebackup", "-D", second.data, "-c", "fast", "--no-sync")
         write(second.data / "standby.signal", "")
         upstream = f"host=127.0.0.1 port={port} user=pgha_replication password=secret application_name=n2"
@@ -199,13 +199,11 @@ def test_logins_are_not_repeated_while_the_server_would_log_them(pair):
     rehearsal.close()
 
 
-def test_what_cannot_be_tried_is_an_obstacle(pair, monkeypatch):
-    monkeypatch.setattr(start, "SCRATCH", "/nonexistent")
-    assert "did not finish" in pair["standby"].obstacles()[0]["cause"]
-
-
-def test_a_closed_port_beside_an_open_stream_is_named(pair):
+def test_what_cannot_be_tried_is_an_obstacle_and_so_is_a_closed_port_beside_an_open_stream(pair):
     node = pair["standby"]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(start, "SCRATCH", "/nonexistent")
+        assert "did not finish" in node.obstacles()[0]["cause"]
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         node.config = replace(node.config, standby=node.config.standby | {"port": closed.getsockname()[1]})

@@ -154,7 +154,8 @@ def test_a_standby_that_does_not_catch_up_blocks_after_the_wait() -> None:
     assert len(local.asked) > 1
 
 
-@pytest.mark.parametrize("segments", [1, 2])
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("segments", [2, 1])
 def test_the_shutdown_checkpoint_is_found_among_zero_filled_segments(segments: int) -> None:
     """Unless it is given a segment, pg_waldump takes the segment size from any file in the directory."""
     with local_postgres("wal_keep_size = 1GB") as primary, contextlib.ExitStack() as stack:

@@ -26,7 +26,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clon
     CloneOptions,
     argv,
     clone,
-    links,
     locked,
     remove_leftovers,
     streaming_wal,
@@ -134,12 +133,15 @@ def test_a_tablespace_is_copied_to_a_staging_directory() -> None:
     assert "--tablespace-mapping=/srv/a\\=b=/srv/c/pgha-clone" in argv(options, Path("/bin"), Path("/d"))
 
 
-def test_the_password_is_passed_in_the_environment(data: Path, binaries: Path) -> None:
+def test_the_password_is_passed_in_the_environment_and_a_failed_copy_replaces_nothing(
+    data: Path, binaries: Path
+) -> None:
     script = '#!/bin/sh\necho "password $PGPASSWORD, language $LC_ALL" >&2\nexit 1\n'
     (binaries / "pg_basebackup").write_text(script)
     with pytest.raises(PghaError) as failure:
         copy(data, binaries, replace(OPTIONS, password="hush"))
     assert failure.value.said == "password hush, language C"
+    assert content(data) == "old"
 
 
 def test_a_clone_replaces_the_data_and_keeps_the_old_copy(data: Path, binaries: Path) -> None:
@@ -188,14 +190,6 @@ def test_a_damaged_clone_replaces_nothing_and_frees_the_disk(data: Path, binarie
     assert (content(data), rows(data)) == ("old", "old")
     assert not beside(data, "clone").exists()
     assert not (extra / "pgha-clone").exists()
-
-
-def test_a_failed_copy_replaces_nothing_and_reports_the_error(data: Path, binaries: Path) -> None:
-    (binaries / "pg_basebackup").write_text("#!/bin/sh\necho 'no space left on device' >&2\nexit 1\n")
-    with pytest.raises(PghaError) as failure:
-        copy(data, binaries)
-    assert "no space left" in failure.value.as_result()["msg"]
-    assert content(data) == "old"
 
 
 def test_a_copy_is_terminated_at_its_timeout(data: Path, binaries: Path) -> None:
@@ -299,10 +293,6 @@ def test_a_failed_swap_is_reported(data: Path, binaries: Path) -> None:
     with pytest.raises(PghaError, match="could not be exchanged"):
         put_in_place(data)
     assert content(data) == "old"
-
-
-def test_a_directory_without_tablespaces_has_no_links(data: Path) -> None:
-    assert links(data) == {}
 
 
 # Streaming WAL during verification

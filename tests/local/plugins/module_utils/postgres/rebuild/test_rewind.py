@@ -217,19 +217,16 @@ def test_a_crashed_server_replays_its_wal_first_and_keeps_it(
     assert done["copied_bytes"] == 53 * 2**20
 
 
-def test_the_diverged_wal_is_kept(rewinder: Rewinder, primary: dict[str, Any]) -> None:
+def test_a_rewind_keeps_the_diverged_wal_and_leaves_a_standby_and_no_journal(
+    rewinder: Rewinder, primary: dict[str, Any]
+) -> None:
     older = pgdata.beside(rewinder.data, "diverged-20250101T000000Z")
     older.mkdir()
+    (rewinder.data / "backup_manifest").touch()
     kept = Path(rewind(rewinder)["diverged_wal"])
     assert primary["checkpoints"] == 1
     assert sorted(one.name for one in kept.iterdir()) == ["000000010000000000000003", "000000010000000000000004"]
     assert older.exists()
-
-
-def test_a_rewind_leaves_a_standby_and_no_journal(rewinder: Rewinder, primary: dict[str, Any]) -> None:
-    (rewinder.data / "backup_manifest").touch()
-    rewind(rewinder)
-    assert primary["checkpoints"] == 1
     assert (rewinder.data / "standby.signal").exists()
     assert not (rewinder.data / "backup_manifest").exists()
     assert not pgdata.half_rewound(rewinder.data)

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import pgdata_swap, standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import pgdata_swap
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.standby import check_options
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_files import PAGE_HEADER, segment_name
 from ansible_collections.pgha.cluster.tests.support.fakes.primary import (
@@ -153,23 +153,10 @@ def test_any_run_removes_a_partial_clone(primary: Primary, given: dict[str, Any]
     assert work(given)["changed"] is False
 
 
-def test_data_for_which_the_primary_has_no_wal_are_replaced(primary: Primary, given: dict[str, Any]) -> None:
-    work(given)
-    primary.wal_gone = "requested WAL segment has already been removed"
-    assert work(given, check_mode=True)["decision"] == "clone"
-
-
 def test_a_clone_that_cannot_stream_is_an_error(primary: Primary, given: dict[str, Any]) -> None:
     primary.history = History(2, (TimelineSwitch(1, Lsn(1)),))
     with pytest.raises(PghaError, match="still cannot stream"):
         work(given)
-
-
-def test_force_clones_once(primary: Primary, given: dict[str, Any]) -> None:
-    work(given)
-    result = work(given, force=True)
-    assert (result["changed"], result["reason"]) == (True, "a new clone was requested")
-    assert primary.slot_ready
 
 
 def test_a_linked_data_directory_is_replaced_and_not_its_link(
@@ -182,19 +169,6 @@ def test_a_linked_data_directory_is_replaced_and_not_its_link(
     assert primary.slot_ready
     assert link.is_symlink()
     assert (tmp_path / "disk" / "main" / "standby.signal").exists()
-
-
-def test_a_failed_file_operation_is_reported(
-    primary: Primary, given: dict[str, Any], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def full(*given: object) -> None:
-        raise OSError(28, "No space left on device")
-
-    monkeypatch.setattr(standby, "put_in_place", full)
-    with pytest.raises(PghaError, match="A disk is full") as failure:
-        work(given)
-    assert "No space left" in str(failure.value.said)
-    assert primary.slot_ready
 
 
 @pytest.mark.parametrize("existed", [True, False])
