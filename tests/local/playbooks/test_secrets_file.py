@@ -45,6 +45,7 @@ def _added_by_git(directory: Path) -> dict[str, str]:
     return {name: (directory / name).read_text() for name in done.stdout.split("\0") if name}
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize("has_vault", [False, True], ids=["plain", "vault"])
 def test_git_adds_no_secret_in_plain_text(tmp_path: Path, has_vault: bool) -> None:
     mine, key = tmp_path / "mine", tmp_path / "key"

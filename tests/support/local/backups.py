@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import contextlib
+import datetime
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -14,7 +16,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import 
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.delivery import Delivery, Rooms
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.recover_data import Recovery, Request
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import TIME, Target
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 
+from ..servers.lab import wait_until
 from . import busy_postgres as busy
 from .postgres import LocalPostgres
 
@@ -57,3 +62,16 @@ def recover_data(config: BackupConfig, request: Request, into: str, dump: str = 
     tool = PgBackRest(config.stanza)
     assert restore.archive_now(config, tool) == []
     return "\n".join(Recovery(tool, request, Delivery(config, into, dump, rooms or {}, quiet)).run())
+
+
+def back_up_and_wait(config: BackupConfig) -> float:
+    """Take a backup, wait for the next second, and return its end, which is known only to the second."""
+    as_owner(back_up, config)
+    finished = as_owner(PgBackRest(config.stanza).catalog).backups[-1].finished
+    wait_until(lambda: time.time() > finished + 1, 5, "the next second has begun")
+    return finished
+
+
+def now() -> Target:
+    """Return this moment as the target of a recovery."""
+    return Target(TIME, datetime.datetime.now(datetime.UTC).isoformat(" "))

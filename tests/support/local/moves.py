@@ -67,6 +67,13 @@ class Pair:
         move = self.move(back=back)
         return move.promote(move.job.own, proof or self.compare(back=back))
 
+    @contextlib.contextmanager
+    def sides(self) -> Iterator[tuple[Side, Side]]:
+        """Provide the sessions of a move on the old and the new side."""
+        move = self.move()
+        with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
+            yield source, copy
+
     def by_hand(self, server: LocalPostgres, *statements: str, database: str = "shop") -> str:
         """Run statements past the gate and the freeze."""
         lifted = ("SET default_transaction_read_only = off", "SET session_replication_role = replica")

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.report import M
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import gather
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
-from ansible_collections.pgha.cluster.tests.support.local.module_process import start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module, start_module
 
 LINKS = [
     {"ifname": "lo", "addr_info": [{"local": "127.0.0.1", "scope": "host"}, {"local": "::1", "scope": "host"}]},
@@ -151,5 +151,5 @@ def test_a_failing_systemctl_is_an_error(tmp_path: Path) -> None:
 
 def test_a_postgresql_node_has_no_unit() -> None:
     unit, postgres = {"unit": "x", "directory": "/"}, {"data_directory": "/", "bin_directory": "/"}
-    result = start_module("server_info", {"name": "n1", "manager": "pacemaker", "unit": unit, "postgres": postgres})
+    result = run_module("server_info", {"name": "n1", "manager": "pacemaker", "unit": unit, "postgres": postgres})
     assert "mutually exclusive" in result["msg"]

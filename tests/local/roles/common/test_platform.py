@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.pgha.cluster.tests.meta import house
+from ansible_collections.pgha.cluster.tests.support.local.rendering import attempt, evaluate
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 
@@ -55,15 +56,18 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
     assert sorted(warned) == [("bullseye", "Debian 11.11"), ("noble1", "Ubuntu 24.04"), ("noble2", "Ubuntu 24.04")]
 
 
-def test_installed_packages_do_not_run_the_package_manager(tmp_path: Path) -> None:
+def test_an_old_python_is_refused_and_installed_packages_do_not_run_the_package_manager(tmp_path: Path) -> None:
+    facts = {"ansible.builtin.set_fact": {"cacheable": True, "python": {"version_info": "{{ version }}"}}}
+    check = {"ansible.builtin.import_tasks": str(PROJECT / "playbooks/tasks/require_python.yml")}
     install = {
         "ansible.builtin.import_tasks": str(PROJECT / "roles/common/tasks/install_packages.yml"),
-        "vars": {"__common_packages": ["pgha-a", "pgha-b"]},
+        "vars": {"__common_packages": ["pgha-a", "pgha-b"], "host_installed": "pgha-b procps pgha-a"},
     }
     skipped = {"ansible.builtin.assert": {"that": "__common_install is skipped and __common_install is not changed"}}
-    play = {"hosts": "all", "gather_facts": False, "tasks": [install, skipped]}
-    done = play_here(tmp_path, play, "--check", hosts={"n1": {"host_installed": "pgha-b procps pgha-a"}})
-    assert done.returncode == 0, done.stdout + done.stderr
+    hosts = {"jammy": {"version": [3, 10, 12, "final", 0]}, "bookworm": {"version": [3, 11, 2, "final", 0]}}
+    errors = dict(evaluate(tmp_path, {"tasks": [facts, attempt(check, install, skipped)]}, "--check", hosts=hosts))
+    assert "jammy has Python 3.10," in errors["jammy"]
+    assert errors["bookworm"] == ""
 
 
 def test_only_the_common_role_manages_packages_and_loads_platform_variables() -> None:
@@ -73,11 +77,3 @@ def test_only_the_common_role_manages_packages_and_loads_platform_variables() ->
     # The preflight reads the family once, because it must go on where the role would refuse the platform.
     assert found.pop(PROJECT / "playbooks/preflight.yml") == ["ansible_facts['os_family']"]
     assert {path.parents[1].name for path, matches in found.items() if matches} == {"common"}
-
-
-def test_a_python_that_cannot_import_our_modules_is_refused(tmp_path: Path) -> None:
-    facts = {"ansible.builtin.set_fact": {"cacheable": True, "python": {"version_info": "{{ version }}"}}}
-    check = {"ansible.builtin.import_tasks": str(PROJECT / "playbooks/tasks/require_python.yml")}
-    hosts = {"jammy": {"version": [3, 10, 12, "final", 0]}, "bookworm": {"version": [3, 11, 2, "final", 0]}}
-    done = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": [facts, check]}, hosts=hosts)
-    assert set(re.findall(r"(\w+) has Python ([\d.]+),", done.stdout)) == {("jammy", "3.10")}

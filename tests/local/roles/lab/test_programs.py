@@ -71,59 +71,12 @@ def test_a_failed_command_is_reported_with_its_output(machine: ModuleType) -> No
         machine.run("ls", "/no/such/file")
 
 
-def test_a_missing_file_reads_as_empty(machine: ModuleType, tmp_path: Path) -> None:
-    assert machine.read(str(tmp_path), "nothing") == ""
-
-
 def test_a_stopped_process_is_recognised_whatever_its_name() -> None:
     bmc = importlib.import_module("bmc")
     sleeping = (FIXTURES / "kernel/6.18/stat_sleeping").read_text()
     assert not bmc.is_stopped(sleeping)
     assert bmc.is_stopped(sleeping.replace(") S ", ") T "))
     assert not bmc.is_stopped("1 (a) T b) S 1 1")
-
-
-def test_an_unknown_server_is_refused(machine: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    server = importlib.import_module("server")
-    monkeypatch.setattr(server, "LAB", str(tmp_path))
-    (tmp_path / "n1/cut").mkdir(parents=True)
-    assert not server.Server("n1").is_on()
-    assert server.describe(server.Server("n1")) == "off"
-    for name in ("n2", "..", "/etc", ""):
-        with pytest.raises(machine.RefusedError):
-            server.Server(name)
-
-
-def test_power_is_on_while_a_start_is_in_progress(
-    machine: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    server = importlib.import_module("server")
-    monkeypatch.setattr(server, "LAB", str(tmp_path))
-    (tmp_path / "n1/cut").mkdir(parents=True)
-    n1 = server.Server("n1")
-    with n1.lock("starting"):
-        assert n1.is_on()
-    assert not n1.is_on()
-
-
-def test_a_process_outside_the_container_is_not_the_server(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """After a reboot a stored PID may belong to any process, which must not be killed."""
-    server = importlib.import_module("server")
-    monkeypatch.setattr(server, "LAB", str(tmp_path))
-    (tmp_path / "n1/cut").mkdir(parents=True)
-    (tmp_path / "n1/pid").write_text(str(os.getpid()))
-    (tmp_path / "n1/container_id").write_text(CONTAINER)
-    n1 = server.Server("n1")
-    assert not n1.is_on()
-    n1.off()
-
-
-def test_an_unknown_request_is_refused(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    server = importlib.import_module("server")
-    monkeypatch.setattr(server, "LAB", str(tmp_path))
-    (tmp_path / "n1/cut").mkdir(parents=True)
-    assert server.main(["n1", "explode"]) == 1
-    assert server.main([]) == 2
 
 
 @pytest.fixture
@@ -135,6 +88,32 @@ def n1(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> tuple[ModuleType, Mod
     for name in ("cut", "bmc"):
         (tmp_path / "n1" / name).mkdir(parents=True)
     return bmc, server
+
+
+def test_an_unknown_server_or_request_is_refused(machine: ModuleType, n1: tuple[ModuleType, ModuleType]) -> None:
+    _bmc, server = n1
+    assert server.describe(server.Server("n1")) == "off"
+    for name in ("n2", "..", "/etc", ""):
+        with pytest.raises(machine.RefusedError):
+            server.Server(name)
+    assert server.main(["n1", "explode"]) == 1
+    assert server.main([]) == 2
+
+
+def test_power_is_on_while_a_start_is_in_progress(n1: tuple[ModuleType, ModuleType]) -> None:
+    node = n1[1].Server("n1")
+    with node.lock("starting"):
+        assert node.is_on()
+    assert not node.is_on()
+
+
+def test_a_process_outside_the_container_is_not_the_server(n1: tuple[ModuleType, ModuleType], tmp_path: Path) -> None:
+    """After a reboot a stored PID may belong to any process, which must not be killed."""
+    (tmp_path / "n1/pid").write_text(str(os.getpid()))
+    (tmp_path / "n1/container_id").write_text(CONTAINER)
+    node = n1[1].Server("n1")
+    assert not node.is_on()
+    node.off()
 
 
 def test_a_lying_bmc_reports_success_and_does_nothing(

@@ -106,7 +106,10 @@ def test_a_bad_page_is_reported_with_its_node_and_the_last_clean_backup_stays(mo
 
 def test_nothing_in_a_database_fails_its_verification(monkeypatch):
     with archiving(monkeypatch, "max_prepared_transactions = 2") as (primary, config):
+        primary.must("/bin/mkdir", "space")
         primary.sql(
+            f"CREATE TABLESPACE space LOCATION '{primary.directory}/space'",
+            "CREATE TABLE t TABLESPACE space AS SELECT 1",
             "CREATE EXTENSION amcheck VERSION '1.0'",
             "BEGIN; LOCK ledger; PREPARE TRANSACTION 'it''s forgotten'",
             "CREATE FUNCTION no_ddl() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''no DDL''; END'",
@@ -189,7 +192,6 @@ def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
             scratch.refuse_without_space(large, space, {other: 2**30})
         scratch.refuse_without_space(large, space, {other: 30 * 2**30})
 
-        as_owner(verify.verify, config, tool, quiet)
         # The disk fills while the workers are writing.
         monkeypatch.setattr(long_command, "spare_bytes", lambda path: -any(path.glob("base/*/*")))
         monkeypatch.setattr(long_command, "WATCH_SECONDS", 0.001)

@@ -3,7 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tables and databases come back from a real repository, beside a PostgreSQL that keeps running."""
 
-import datetime
 import math
 import re
 import time
@@ -18,9 +17,15 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet, recover_data
+from ansible_collections.pgha.cluster.tests.support.local.backups import (
+    archiving,
+    back_up,
+    back_up_and_wait,
+    now,
+    quiet,
+    recover_data,
+)
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
-from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SHOP = """
 CREATE ROLE clerk; CREATE ROLE reader; CREATE SCHEMA kinds; CREATE SCHEMA "Old Stuff";
@@ -45,17 +50,6 @@ CREATE EVENT TRIGGER no_ddl ON ddl_command_start EXECUTE FUNCTION no_ddl(); ALTE
 ROWS = "SELECT md5(string_agg(o::text || lo_get(photo)::text, '' ORDER BY id)), count(*) FROM orders AS o"
 TABLES = "SELECT string_agg(tablename, ' ' ORDER BY tablename) FROM pg_tables WHERE schemaname !~ '^pg_|^inf'"
 DATABASES = "SELECT string_agg(datname, ' ' ORDER BY datname) FROM pg_database WHERE oid >= 16384"
-
-
-def now():
-    return Target(TIME, datetime.datetime.now(datetime.UTC).isoformat(" "))
-
-
-def after_the_backup(config):
-    """The end of a backup is known only to the second."""
-    as_owner(back_up, config)
-    finished = as_owner(PgBackRest("main").catalog).backups[-1].finished
-    wait_until(lambda: time.time() > finished + 1, 5, "the next second has begun")
 
 
 def _search(config, since, until):
@@ -89,7 +83,7 @@ def shop(monkeypatch, request):
         primary.sql("CREATE DATABASE other", "ALTER DATABASE shop SET work_mem = '7MB'")
         primary.sql(f"CREATE TABLE big AS SELECT repeat('x', 900) FROM generate_series(1, {rows})", database="other")
         primary.sql(SHOP, database="shop")
-        after_the_backup(config)
+        back_up_and_wait(config)
         yield primary, config
 
 

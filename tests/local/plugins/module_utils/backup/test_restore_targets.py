@@ -4,28 +4,27 @@
 """A restore to just before a statement that no rollback undoes ends without any part of it."""
 
 import contextlib
-import datetime
 import math
 import os
 import re
 import signal
-import time
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import half_done, new_cluster, restore, transactions
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
-from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import LSN, NAME, TIME, Target
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import LSN, NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.wal_reader import Record
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
-from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet
+from ansible_collections.pgha.cluster.tests.support.local.backups import (
+    archiving,
+    back_up_and_wait,
+    now,
+    quiet,
+)
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 LIMIT = "SELECT datconnlimit FROM pg_database WHERE datname = '{}'"
-
-
-def now():
-    return Target(TIME, datetime.datetime.now(datetime.UTC).isoformat(" "))
 
 
 @contextlib.contextmanager
@@ -53,9 +52,7 @@ def story():
             primary.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE application_name = 'drop'")
         primary.must("/bin/mkdir", "far")
         primary.sql(f"CREATE TABLESPACE far LOCATION '{primary.directory}/far'", "CREATE SEQUENCE s START 100")
-        as_owner(back_up, config)
-        finished = as_owner(PgBackRest("main").catalog).backups[-1].finished
-        wait_until(lambda: time.time() > finished + 1, 5, "the next second has begun")
+        finished = back_up_and_wait(config)
         targets = {}
         for statement in ("SELECT setval('s', 1)", "DROP TABLESPACE far", "DROP DATABASE idle"):
             targets[statement] = now()

@@ -43,13 +43,14 @@ def port(tmp_path_factory):
             server.kill()
 
 
+@pytest.mark.slow_variants
 @pytest.mark.parametrize(
     ("options", "secrets"),
     [
-        ({"community": "hidden community"}, {}),
         (VERSION_3, {"password": "hidden $one", "snmp_priv_passwd": "hidden #'two\"\\x"}),
+        ({"community": "hidden community"}, {}),
     ],
-    ids=["version 1", "version 3"],
+    ids=["version 3", "version 1"],
 )
 def test_a_device_is_switched_without_a_secret_in_a_parameter_or_on_a_command_line(port, tmp_path, options, secrets):
     options = {**options, "ip": "127.0.0.1", "ipport": port, "plug": 3}

@@ -89,8 +89,7 @@ def test_a_large_object_on_the_copy_is_a_difference(pair):
 
 
 def test_a_view_that_takes_too_long_in_the_pause_is_given_up_by_name(pair):
-    move = pair.move()
-    with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
+    with pair.sides() as (source, copy):
         assert settings.of_role(source, "shop", 0)["timezone"] == "America/New_York"
         with copy.connect("shop") as holder:
             holder.run("BEGIN; LOCK public.sales")

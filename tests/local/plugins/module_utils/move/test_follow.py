@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sql import quoted
 from ansible_collections.pgha.cluster.plugins.module_utils.model.move import MoveView
@@ -115,16 +113,9 @@ def test_roles_settings_and_rows_arrive_and_a_second_run_changes_nothing(pair):
     wait_until(lambda: view_of(pair).streaming, 30, "the status shows it")
 
 
-@contextlib.contextmanager
-def sides_of(pair):
-    move = pair.move()
-    with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
-        yield source, copy
-
-
 def test_each_comparison_finds_the_sides_equal_and_shows_its_progress(pair):
     said = []
-    with sides_of(pair) as (source, copy):
+    with pair.sides() as (source, copy):
         assert not [*contents.differences(source, copy, "shop", said.append)] and "table 1 of" in said[0]
         assert not [*definitions.differences(source, copy, "shop"), *follow.defects(source, copy, "shop")]
         assert not shared_objects.steps(source, copy, ["shop", ODD], ())
@@ -133,7 +124,7 @@ def test_each_comparison_finds_the_sides_equal_and_shows_its_progress(pair):
 
 def test_a_table_that_stays_in_use_is_given_up_by_name(pair, monkeypatch):
     monkeypatch.setattr(gate, "LOCK_MILLISECONDS", (10, 10))
-    with sides_of(pair) as (source, _copy), source.connect("shop") as holder:
+    with pair.sides() as (source, _copy), source.connect("shop") as holder:
         holder.run("BEGIN; UPDATE public.balance SET id = 1")
         said = refusal(gate.lock, source.session("shop"), "public.balance", "SHARE")
         assert "public.balance could not be locked: pgha_move (PID" in said
@@ -206,7 +197,7 @@ def test_the_promotion_completes_what_is_not_replicated(pair):
 
 
 def test_the_end_leaves_nothing_but_a_closed_copy(pair):
-    with sides_of(pair) as (old, _new):
+    with pair.sides() as (old, _new):
         end.clean(old, print)
     # That was the first half of an interrupted run.
     pair.move().end()

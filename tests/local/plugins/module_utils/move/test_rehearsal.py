@@ -105,8 +105,11 @@ def test_a_materialized_view_that_the_promotion_could_not_refresh_is_named():
         assert "view public.stuck cannot be refreshed" in said and "share" not in said, said
 
 
-def test_a_setting_that_changes_results_is_named_before_the_freeze():
+def test_a_way_back_that_cannot_connect_and_a_setting_that_changes_results_are_named_before_the_freeze():
     with pair_with() as pair:
+        pair.new.sql("ALTER ROLE pgha_move NOLOGIN")
+        assert "old cannot subscribe to new" in refusal(pair.follow)
+        pair.new.sql("ALTER ROLE pgha_move LOGIN")
         pair.old.sql("ALTER SYSTEM SET timezone = 'Asia/Tokyo'", "SELECT pg_reload_conf()")
         before = state_of(pair.old)
         assert "in shop, timezone is 'Asia/Tokyo' on old" in refusal(pair.follow)
@@ -114,19 +117,13 @@ def test_a_setting_that_changes_results_is_named_before_the_freeze():
 
 
 def test_a_first_copy_whose_workers_never_start_is_undone(monkeypatch):
+    monkeypatch.setattr(rehearsal, "rehearse", lambda *_arguments, **_options: [])
     monkeypatch.setattr(follow, "IDLE_SECONDS", 1.0)
     with pair_with() as pair:
         pair.new.sql("ALTER SYSTEM SET max_sync_workers_per_subscription = 0", "SELECT pg_reload_conf()")
         said = refusal(pair.move("ddl_freeze").follow)
         assert "was undone on old" in said and "new has started no worker to copy shop" in said
         assert not error_of(pair.old, "CREATE TABLE later (n int)")
-
-
-def test_a_way_back_that_cannot_connect_is_named():
-    with pair_with() as pair:
-        pair.new.sql("ALTER ROLE pgha_move NOLOGIN")
-        move = pair.move("ddl_freeze")
-        assert "old cannot subscribe to new" in refusal(move.follow)
 
 
 @pytest.mark.slow_variants

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.move import definitions, schema, shared_objects
 from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with
@@ -60,20 +58,13 @@ def following():
         yield pair
 
 
-@contextlib.contextmanager
-def sides_of(pair):
-    move = pair.move()
-    with contextlib.closing(move.peer) as source, contextlib.closing(move.job.own) as copy:
-        yield source, copy
-
-
 def test_an_extension_gets_the_schema_that_its_new_version_insists_on(pair):
     if not pair.new.sql("SELECT name FROM pg_available_extensions WHERE name = 'adminpack'"):
         pytest.skip("NOT RUN: adminpack, which stands in for pg_cron 1.6, has left PostgreSQL with version 17")
     pair.old.sql("CREATE DATABASE pgha_move_tried")
     moved = "UPDATE pg_extension SET extnamespace = 'public'::regnamespace WHERE extname = 'adminpack'"
     pair.old.sql("CREATE EXTENSION adminpack", moved, database="pgha_move_tried")
-    with sides_of(pair) as (source, copy):
+    with pair.sides() as (source, copy):
         schema.create_database(source, copy, "pgha_move_tried", "pgha_move_tried")
         schema.Transfer(pair.new.bin, source, copy, "pgha_move_tried", "pgha_move_tried").run()
         assert copy.ask("SELECT FROM pg_extension WHERE extname = 'adminpack'", database="pgha_move_tried")
@@ -85,7 +76,7 @@ def test_only_the_children_that_need_it_are_created_in_the_other_way(pair):
 
 
 def test_a_version_with_other_keywords_is_no_difference(pair):
-    with sides_of(pair) as (source, copy):
+    with pair.sides() as (source, copy):
         for database in ("postgres", "shop"):
             copy.ask("SET quote_all_identifiers = on", database=database)
         assert not [*definitions.differences(source, copy, "shop"), *shared_objects.steps(source, copy, ["shop"], ())]
@@ -103,7 +94,7 @@ def test_the_comparison_sees_what_an_application_can(pair):
         "ALTER SERVER far OPTIONS (host 'elsewhere')": "server far",
         "ALTER PUBLICATION some_rows SET TABLE public.loose": "public.loose in publication some_rows",
     }
-    with sides_of(pair) as (source, copy):
+    with pair.sides() as (source, copy):
         # The comparison rolls them back.
         copy.ask("; ".join(["BEGIN", *changes]), database="shop")
         said = "\n".join(definitions.differences(source, copy, "shop"))

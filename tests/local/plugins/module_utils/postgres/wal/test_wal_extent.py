@@ -60,9 +60,17 @@ def _pair() -> Iterator[Pair]:
         yield n1, n2
 
 
-def test_a_crashed_primary_goes_further_than_its_checkpoint(pair: Pair) -> None:
+def test_zero_filled_segments_do_not_hide_the_end_and_a_crashed_primary_is_past_its_checkpoint(pair: Pair) -> None:
     n1, n2 = pair
+    before, end = write(n1), write(n1)
+    catch_up(n2, end)
     n2.stop()
+    for number in range(0x100, 0x500):
+        with (n2.data / "pg_wal" / f"00000001{number:08X}00000000").open("wb") as unused:
+            unused.truncate(16 * 1024**2)
+    assert Extent.of(seen(n2)["wal"]).end >= end
+    assert pgdata.target(n2.data, n2.bin).wal_end.lsn >= before
+
     n1.sql(*TWO_SEGMENTS)
     written = write(n1)
     n1.kill()
@@ -146,15 +154,3 @@ def test_two_promotions_to_the_same_number_have_diverged(pair: Pair) -> None:
         one.stop()
     assert seen(n2)["wal"]["history"] == seen(n3)["wal"]["history"]
     assert named(n2, n3) is None
-
-
-def test_zero_filled_segments_do_not_hide_the_end_of_the_wal(pair: Pair) -> None:
-    primary, standby = pair
-    before, end = write(primary), write(primary)
-    catch_up(standby, end)
-    standby.stop()
-    for number in range(0x100, 0x500):
-        with (standby.data / "pg_wal" / f"00000001{number:08X}00000000").open("wb") as unused:
-            unused.truncate(16 * 1024**2)
-    assert Extent.of(seen(standby)["wal"]).end >= end
-    assert pgdata.target(standby.data, standby.bin).wal_end.lsn >= before
