@@ -37,9 +37,14 @@ def must_upgrade(application: Application, example: Example) -> None:
 
 
 def must_refuse(cluster: Cluster, reason: str, playbook: str, *options: str, **variables: object) -> None:
-    """Run a playbook that must fail for this reason before any change."""
+    """Run a playbook that must fail for this reason before any change, except a .gitignore on the controller."""
+
+    def secrets() -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in cluster.secrets_file.parent.glob("secrets*")}
+
+    before = secrets()
     result = cluster.playbooks.run(playbook, *options, **variables)
-    assert not result.changed, result.changes
+    assert result.changed.keys() <= {"localhost"} and secrets() == before, result.changes
     assert reason in result.errors, result.output[-3000:]
 
 
