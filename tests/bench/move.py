@@ -17,6 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import moves, ste
 from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, second_site
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.setups import NEARBY_SECONDS
 
 
 def measure(sites: Sites, runs: int) -> list[Figure]:
@@ -36,7 +37,7 @@ def main() -> None:
     with (
         on_a_lab(Example("pacemaker", "bmovea", "10.220")) as first,
         application_on(first) as application,
-        second_site(first, new, moves.ROUND_TRIP_SECONDS) as second,
+        second_site(first, new, NEARBY_SECONDS) as second,
     ):
         sites = Sites(application, second)
         moves.must_start(sites)
