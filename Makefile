@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
-PYTHON ?= /usr/bin/python3
+PYTHON ?= python$(file < .python-version)
 STACK ?= pacemaker
 RELEASE ?= bookworm
 INVENTORY ?= inventories/lab_$(STACK)
@@ -40,7 +40,8 @@ venv: $(READY) ## Install what the controller needs into .venv
 	@cp --update tools/site/* .venv/lib/python3*/site-packages/
 
 # tools/prerequisites installs the controller's Debian packages. The role lab installs its own.
-$(READY): requirements.txt
+$(READY): requirements.txt .python-version
+	$(if $(shell command -v $(PYTHON)),,$(error $(PYTHON) is not on the PATH. Install it, or give its place: make PYTHON=/path/to/python))
 	@tools/prerequisites
 	@$(PYTHON) -m venv --clear .venv
 	@echo "Installing the locked Python packages into .venv (once, about half a minute)"
@@ -88,10 +89,6 @@ test-all: venv programs ## The checks, every set-up and Molecule, for hours; res
 .PHONY: test-debian-testing
 test-debian-testing: ## A stack's journey on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
 	+PGHA_RELEASE=forky $(MAKE) test-setups SETUPS=$(STACK)
-
-.PHONY: test-newest-ansible
-test-newest-ansible: ## The tutorial with the newest Ansible that a Python can run (NEWEST_PYTHON=python3.13)
-	+PGHA_CONTROLLER_PYTHON=$(or $(NEWEST_PYTHON),python3.13) $(MAKE) test-setups SETUPS=pacemaker
 
 .PHONY: check
 check: venv programs ## The checks that need no server, each with its time

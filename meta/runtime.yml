@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.22.0"
 # They only decide, and do so in the controller's own process.
 plugin_routing:
   modules:

@@ -8,7 +8,6 @@ archive, and logs in as a user with sudo.
 """
 
 import json
-import os
 import re
 import secrets
 import shlex
@@ -78,8 +77,6 @@ def test_the_tutorial_installs_and_deploys(cluster, application, home):
     for server in cluster.lab:
         add_sudo_user(server)
     recipe = blocks("sh", 1, 2, 3, 4)
-    if python := os.environ.get("PGHA_CONTROLLER_PYTHON"):
-        recipe = recipe.replace("python3 -m", f"{python} -m").replace("'ansible==12.*'", "ansible")
     cluster.playbooks = UsersPlaybooks(home, cluster.ssh_options)
     # In place of typing, the editor copies the files that have the lab's addresses and secrets.
     editor = home / "editor"

@@ -1,0 +1,9 @@
+---
+breaking_changes:
+  - >-
+    The controller needs Python 3.15 and ansible-core 2.22, the versions that the tests use. Before the next deploy,
+    create the controller's virtual environment again with Python 3.15, and run
+    ``pip install 'ansible==15.*' -r meta/requirements.txt``. The servers keep their own Python.
+removed_features:
+  - >-
+    ``make test-newest-ansible`` is gone. ``make test`` uses the newest Ansible.
