@@ -128,6 +128,7 @@ lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the un
 .PHONY: types
 types: venv ## mypy, strict, on the source
 	MYPYPATH=$(COLLECTIONS):roles/lab/files mypy --no-error-summary
+	MYPYPATH=$(COLLECTIONS) mypy --no-error-summary --python-version $(file < .python-version) tools .collections/ansible_collections/pgha/cluster/tests/runner.py
 
 # One more than the cores, because many tests wait for a process.
 WORKERS ?= $(shell echo $$(($$(nproc) + 1)))

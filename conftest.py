@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Settings for every pytest run."""
 
-from __future__ import annotations
-
 import gc
 
 import hypothesis

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs the checks and the server tests, two jobs at a time. The targets `make test` and `make test-all` call this."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import math

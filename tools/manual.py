@@ -7,8 +7,6 @@ The pages are plain Markdown, so that they also read well on a git forge. They a
 their relative paths, and only the copies get Sphinx's tables of contents.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -7,8 +7,6 @@ It takes the tests that are next to a change, and not every test that the change
 ``common`` and ``model`` through some other module. `make check` runs the rest.
 """
 
-from __future__ import annotations
-
 import argparse
 import ast
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`make reference`: generate the pages in docs/reference from the code. A unit test checks that they are current."""
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import json

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes the application's database larger."""
 
-from __future__ import annotations
-
 from ansible_collections.pgha.cluster.tests.support.clients.application import Application
 
 # One row fills a page, so a gigabyte of data needs little WAL.

@@ -8,8 +8,6 @@ Each row is kept in build/bench/busy.jsonl, so a second run on the same commit c
 it is published.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -7,8 +7,6 @@ The arguments are example inventories. PGHA_BENCH_MATCH is a regular expression 
 the cells that results/faults.jsonl lacks, and writes the tables of docs/fault-matrix.md.
 """
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import json

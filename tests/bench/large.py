@@ -7,8 +7,6 @@ PGHA_BENCH_GIGABYTES is what is added for the second size: 20, or as much as the
 data of both nodes, so the database exists four times.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

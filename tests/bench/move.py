@@ -6,8 +6,6 @@
 PGHA_BENCH_RUNS is the number of moves per size (4), and PGHA_BENCH_GIGABYTES what is added for the second size (4).
 """
 
-from __future__ import annotations
-
 import os
 
 from ansible_collections.pgha.cluster.tests.bench import ballast, results

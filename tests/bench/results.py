@@ -8,8 +8,6 @@ between ``<!-- results: <name> [<table>] -->`` and ``<!-- end -->``. ``python -m
 and the plot again.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import statistics

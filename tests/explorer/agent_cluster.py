@@ -7,8 +7,6 @@ Clients commit whenever a node would acknowledge it. That is the worst case for 
 is two flags and not a log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple

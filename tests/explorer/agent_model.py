@@ -7,8 +7,6 @@ The cluster takes its steps in a fixed order until it has settled, and then any 
 departs from that at any step: a fault or repair strikes early, or another step goes first.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator
 from dataclasses import replace

@@ -7,8 +7,6 @@ Time advances in periods. One period of silence makes a heartbeat stale, two pas
 and three pass the standby's timeout and its fence delay. The timeouts are the shipped ones.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 from dataclasses import dataclass, replace

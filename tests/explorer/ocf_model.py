@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A Pacemaker cluster around the decisions of the resource agent. Node a is the first primary. See docs/testing.md."""
 
-from __future__ import annotations
-
 import enum
 import functools
 import itertools

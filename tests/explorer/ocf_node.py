@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One node of the resource agent's model, and a poll of pgha-guard on it, which calls the real decisions."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from dataclasses import replace

@@ -3,7 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Exhaustive breadth-first search over the states of a protocol model. See docs/testing.md."""
 
-from __future__ import annotations
 import __future__
 
 import contextlib
@@ -14,15 +13,13 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from dataclasses import dataclass, field
 from types import CodeType
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
-
-State = TypeVar("State", bound=Hashable)
+from typing import Any, NamedTuple, Protocol
 
 LARGE = os.environ.get("PGHA_EXPLORE") == "large"
 """Set by ``make explore``: the tests use their larger bounds."""
 
 
-class Step(NamedTuple, Generic[State]):
+class Step[State: Hashable](NamedTuple):
     """A transition.
 
     :ivar event: one line of a history.
@@ -34,7 +31,7 @@ class Step(NamedTuple, Generic[State]):
     unaided: bool = True
 
 
-class Model(Protocol[State]):
+class Model[State: Hashable](Protocol):
     """A finite state machine. Its bounds, such as the number of faults left, are part of the state."""
 
     def initial(self) -> State:
@@ -87,7 +84,7 @@ def _ancestors(goals: Iterable[int], predecessors: dict[int, list[int]]) -> set[
     return found
 
 
-def explore(model: Model[State], *, liveness: bool = True, limit: int = 5_000_000) -> Result:
+def explore[State: Hashable](model: Model[State], *, liveness: bool = True, limit: int = 5_000_000) -> Result:
     """Visit every reachable state.
 
     :raises OverflowError: there are more than ``limit`` states, so the search would prove nothing.

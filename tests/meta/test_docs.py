@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Everything that the manual refers to exists: links, commands, variables, files, and the tests that ADRs cite."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

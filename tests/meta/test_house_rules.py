@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What this repository must not contain: hidden failures, shell tasks, and names of outside hosts."""
 
-from __future__ import annotations
-
 import configparser
 import re
 from typing import Any

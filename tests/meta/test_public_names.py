@@ -6,8 +6,6 @@
 The reference stands for today's code, because another test keeps it current.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """All roles have the same structure, and their documented variables and defaults match the real ones."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

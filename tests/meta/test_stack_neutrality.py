@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Only the adapters in stacks/ know a stack's name and the format of its facts."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every stack role offers all entry points that the playbooks call, and depends on no other stack role."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every test asserts something, and every fixture names its source."""
 
-from __future__ import annotations
-
 import ast
 
 from . import house

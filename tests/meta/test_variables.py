@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Playbooks and roles read the ``pgha_*`` variables only through the schema."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

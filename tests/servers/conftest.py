@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fixtures and markers of the server tests. See docs/testing.md."""
 
-from __future__ import annotations
-
 import os
 import signal
 from dataclasses import replace

@@ -6,8 +6,6 @@
 After each, the cluster must be redundant again by itself with no commit lost. A seed repeats the order, not the timing.
 """
 
-from __future__ import annotations
-
 import argparse
 import secrets
 import signal

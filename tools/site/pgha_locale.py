@@ -13,7 +13,7 @@ BEFORE = locale.setlocale(locale.LC_ALL)
 try:
     locale.setlocale(locale.LC_ALL, "")
     ENCODING = locale.getlocale()[1]
-except (locale.Error, ValueError):
+except locale.Error, ValueError:
     ENCODING = None
 if ENCODING != "UTF-8":
     # Child processes inherit it.

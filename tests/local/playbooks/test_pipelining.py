@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The playbooks enable pipelining themselves, because an installed collection has no ansible.cfg."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here

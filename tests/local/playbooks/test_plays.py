@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every play loads the variables that it reads, and runs on all hosts."""
 
-from __future__ import annotations
-
 import functools
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The example inventories set a path for the secrets file that the controller can resolve, and git gets no secret."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

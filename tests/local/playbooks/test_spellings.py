@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every playbook reads ordinary spellings as the clean ones, from the inventory and from ``-e``."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The output options of status.yml, on a cluster whose nodes are all unreachable."""
 
-from __future__ import annotations
-
 import json
 import socket
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What check mode reports about the CIB when a new fence agent is not installed yet."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

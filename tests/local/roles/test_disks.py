@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The order in which the drbd stack checks and uses a disk."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

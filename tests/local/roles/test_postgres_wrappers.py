@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The psql and pg_ctl of the stack drbd, rendered by Ansible, with a real PostgreSQL and a user's settings."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing the output of ansible-playbook."""
 
-from __future__ import annotations
-
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult, play_here, unfolded
 
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Saving and restoring a lab, with the real rsync and fake servers."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The tests' view of a stack: which one is selected, and when it has settled."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `make build` packs."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

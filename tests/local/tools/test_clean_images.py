@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`make clean` removes the labs' images and volumes, except those that a lab still uses."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

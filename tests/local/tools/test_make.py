@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands that `make` would run, and those that it prints for the user."""
 
-from __future__ import annotations
-
 import subprocess
 
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The site build accepts correct pages and fails on broken ones. These tests run Sphinx on a small tree."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

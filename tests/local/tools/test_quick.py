@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `make quick` selects for a change, in a small tree, and how it reports."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

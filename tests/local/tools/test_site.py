@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `make venv` adds to its Python: Ansible starts whatever language a login brings along."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-agent keeps working when clients hold every connection, which soon happens while commits are blocked."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-agent is killed, frozen or restarted, and the standby is isolated."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ Others are in fencing/test_agent.py (a fence device that is never called), agent
 keepalived is killed) and cluster/test_clients.py (access without a password).
 """
 
-from __future__ import annotations
-
 import re
 import time
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Strict mode, alert hooks, an upgrade of pgha-agent, and clock skew."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import time

@@ -6,8 +6,6 @@
 There, whichever node held the VIP became primary. Here VRRP only moves the VIPs, and pgha-agent decides.
 """
 
-from __future__ import annotations
-
 import time
 
 import pytest

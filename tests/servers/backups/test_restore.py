@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """restore.yml brings back exactly the commits up to its target, or leaves the cluster alone."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

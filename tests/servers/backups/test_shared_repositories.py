@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The repositories without a host of their own: a directory that every node mounts."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deployed cluster as its clients see it: VIPs, TLS, authentication and WAL archiving."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import psycopg2

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Features of the pacemaker stack: the replication VIP, the witness, and fence devices as resources."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

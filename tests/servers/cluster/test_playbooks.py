@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Properties of a deployed cluster and its playbooks that hold on every stack."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterable

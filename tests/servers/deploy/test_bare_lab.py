@@ -6,8 +6,6 @@
 They run first, because a partly deployed cluster that loses its only node with data needs the operator.
 """
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deploy was killed after writing a file and before restarting the daemon that reads it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

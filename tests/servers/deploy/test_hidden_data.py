@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A database under the future mount point would be hidden by the disk."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A cluster's secrets are generated once, whichever controller deploys it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A primary and a standby that were set up by hand are either refused with a reason or taken over with their data."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory

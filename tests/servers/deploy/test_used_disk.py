@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Disks with the data of an earlier cluster are neither reused nor overwritten without confirmation."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A file system stores numeric owners, so postgres must have the same UID and GID on both nodes."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

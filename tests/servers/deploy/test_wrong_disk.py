@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A missing disk, or one with foreign data, is refused in check mode and before a deploy changes any node."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 

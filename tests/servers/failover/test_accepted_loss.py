@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The node with the latest commits is permanently lost, and the operator accepts the loss by naming the other node."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.pacemaker import must_accept_a_loss_by_name
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster

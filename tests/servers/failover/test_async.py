@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Asynchronous replication: a failover may lose the latest commits, a switchover loses none."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 

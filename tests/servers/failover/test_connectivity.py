@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Where Pacemaker's scheduler places the service of the deployed CIB, for each result of the pings."""
 
-from __future__ import annotations
-
 import re
 import xml.etree.ElementTree as ET
 

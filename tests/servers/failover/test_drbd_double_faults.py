@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A second fault during the first one, on DRBD."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

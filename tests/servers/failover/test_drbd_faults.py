@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults under load on DRBD. The nodes run slow User-mode Linux kernels, hence the long timeouts."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Each fault with a writer, a reader and observers running. Recovery uses only the documented commands."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A standby with a long WAL replay before it accepts connections."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

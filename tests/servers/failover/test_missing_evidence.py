@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-guard must not take a lost record, or a tool that does not answer, for the convenient answer."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 

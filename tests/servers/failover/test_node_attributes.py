@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The CIB loses the attributes of a running node, or still lists a removed node."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import time

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults of Pacemaker and Corosync themselves, and recovery when PGSQL.lock blocks a start."""
 
-from __future__ import annotations
-
 import contextlib
 import shlex
 import time

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A long query on the standby delays WAL replay, and must not delay a promotion."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Both nodes lose power during a long transaction with many savepoints, such as a nightly import."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node must not act on a CIB that is older than what the rest of the cluster has done."""
 
-from __future__ import annotations
-
 import secrets
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A former primary cannot be started (S2), does no harm when it is, and the advice names the newest data (S8)."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Strict mode under Pacemaker: no commit is acknowledged without a standby, not even after a failover."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fence devices are changed under load to leave a node off, and a fence test still powers it on again."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

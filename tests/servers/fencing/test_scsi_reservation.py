@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fencing by SCSI reservation: when a node cannot be powered off, and when it keeps running afterwards."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog import (
     Registrations,

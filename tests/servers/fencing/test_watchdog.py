@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Watchdog fencing: a failover without a BMC, and a watchdog that freezes with its machine."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """From a plain Debian PostgreSQL to example_vote with backups, 30 ms away, under load."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import time

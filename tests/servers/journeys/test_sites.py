@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two sites of example_vote with backups, 30 ms apart, under load: there and back, and the loss of a site."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_vote and example_pacemaker as two sites under load: a drill, half a handover, and writes on both."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

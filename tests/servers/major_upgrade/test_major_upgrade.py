@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """upgrade.yml takes a cluster from PostgreSQL 15 to 17 under load, or leaves it on 15."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

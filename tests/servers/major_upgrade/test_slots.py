@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A logical subscriber continues after a switchover and a failover, and gets no change that the cluster then lacks."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP

@@ -6,8 +6,6 @@
 The tests continue from one another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

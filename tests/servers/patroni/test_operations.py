@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The playbooks on the stack patroni, where the tests for all stacks do not cover them."""
 
-from __future__ import annotations
-
 import re
 import time
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The loss of ZooKeeper servers, and who may change the cluster through ZooKeeper or the REST API."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A promotion reuses the number of an abandoned timeline, whose files are still in the WAL archive."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.abandoned_timeline import move_aside, promoted_by_hand
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A primary crashes soon after its promotion. pgha-agent ends a promotion with a checkpoint; Pacemaker does not."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A full disk aborts a rebuild without losing data (S4)."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An old primary rejoins by the cheapest safe method, and its diverged WAL is kept."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, lose_the_primary
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog

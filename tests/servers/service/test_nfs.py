@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A kernel NFS client keeps its records, its lock and its mount through a switchover and a power cut."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import secrets

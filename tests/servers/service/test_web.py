@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A web server moves with its content in a switchover and after a power cut, and only the cluster starts it."""
 
-from __future__ import annotations
-
 import secrets
 import urllib.error
 import urllib.request
@@ -38,7 +36,7 @@ def served(web: Cluster, name: str) -> str:
     try:
         with urllib.request.urlopen(f"http://{web.write}/{name}", timeout=2) as answer:
             return str(answer.read().decode())
-    except (urllib.error.URLError, OSError):
+    except urllib.error.URLError, OSError:
         return ""
 
 

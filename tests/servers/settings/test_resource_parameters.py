@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Changes for which Pacemaker would stop PostgreSQL on every node, and changes for which it must not."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

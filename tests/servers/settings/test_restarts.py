@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Settings and package updates that need a restart."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Status reports each change to something a safety rule depends on, and the deploy that it advises reverts them."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 

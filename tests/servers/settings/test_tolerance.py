@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deploy changes the failure tolerance of a running cluster, under load and without a restart."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

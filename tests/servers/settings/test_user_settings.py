@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A cluster with a DBA's own settings and replication clients: it switches over as quickly, and fails over."""
 
-from __future__ import annotations
-
 import contextlib
 import shlex
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """S7: a network outage shorter than the failure tolerance causes no failover."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """S7: at the default failure tolerance, a node that stalls for 4 s is neither fenced nor replaced."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """DRBD-specific faults: a disk with I/O errors, a disk that is still resyncing, and split brain."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Operator actions on a DRBD disk: detach, verify and full resync."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import (
     must_refuse_switchover,

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deploy changes the path of a disk, which then fails under a primary without a standby."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What prevents a shared disk from being mounted twice: fencing first, then multi-mount protection."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog

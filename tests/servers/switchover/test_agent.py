@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults during a switchover between two agents."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import State
 from ansible_collections.pgha.cluster.tests.support.failures import faults

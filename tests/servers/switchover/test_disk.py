@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Switchovers of the service under load, in both directions."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import must_switch_in_a_row
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog

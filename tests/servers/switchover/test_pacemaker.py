@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Switchovers that Pacemaker's state forbids, and faults during a switchover's maintenance mode."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

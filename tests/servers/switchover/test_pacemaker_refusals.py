@@ -7,8 +7,6 @@ Not covered: a standby that streams on another timeline, and one whose lag the p
 stays in either state only for a moment.
 """
 
-from __future__ import annotations
-
 import contextlib
 import datetime
 import shlex

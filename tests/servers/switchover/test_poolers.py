@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Clients behind a real PgBouncer on the witness: a switchover delays them but causes no error."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

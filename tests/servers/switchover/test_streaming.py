@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Switchovers under load on the streaming stacks: back and forth, and refusals."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The alerts of ``pgha_hooks`` on every stack."""
 
-from __future__ import annotations
-
 import json
 import socket
 import time

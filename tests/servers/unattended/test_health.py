@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The health endpoints and the command pgha."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The exporters, the rules and the dashboard, with a real Prometheus and Alertmanager on the witness."""
 
-from __future__ import annotations
-
 import json
 import urllib.parse
 import urllib.request

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A former primary becomes a standby by itself, or says why it does not."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A cluster that an earlier release deployed takes a deploy of this tree under load. Needs a lab without a cluster."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A witness that is down, slow or isolated causes no failover, and without its answer no node is promoted (S3)."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Callable

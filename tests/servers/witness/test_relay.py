@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Features of the vote stack: a relay that forwards probes or clearly refuses them, and VIPs moved by pgha-agent."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The witness is removed from a running cluster and added again; in between, fencing alone decides."""
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import shutil

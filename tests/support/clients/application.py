@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A realistic application on a cluster: 0.3 GB of data, a load that never pauses, and the check that ends its use."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import os

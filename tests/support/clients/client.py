@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The database and the role of the tests' clients."""
 
-from __future__ import annotations
-
 import os
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Login

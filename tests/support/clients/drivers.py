@@ -6,8 +6,6 @@
 Two connections take turns, and each repeats a statement of its own until the driver has prepared it on the server.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -10,8 +10,6 @@ Only replies to the same request show that two nodes hold an address at once. So
 whose replies differ from those to this machine's kernel and from the announcement of a node that has just taken over.
 """
 
-from __future__ import annotations
-
 import argparse
 import errno
 import signal

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The application's load: pgbench with the scripts in shop/, started again whenever it ends."""
 
-from __future__ import annotations
-
 import contextlib
 import subprocess
 import threading

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The drill's observer of one node as a program."""
 
-from __future__ import annotations
-
 import argparse
 import signal
 from pathlib import Path

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Clients that use the proxies, and the same beside them without one."""
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import os

@@ -6,8 +6,6 @@
 PGPASSWORD=… python -m ansible_collections.pgha.cluster.tests.support.clients.reader --address 10.86.0.101 --record …
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import time

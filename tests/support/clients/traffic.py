@@ -6,8 +6,6 @@
 Each writes its own file. The files are read while they grow, and checked with `history`.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import subprocess
@@ -16,7 +14,6 @@ import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Generic, TypeVar
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
@@ -31,10 +28,9 @@ from .client import SHOP
 from .records import Holding, Reading, holdings, lost_in_between, read_outage, readings, two_holders
 
 PACKAGE = __package__ or ""
-Record = TypeVar("Record")
 
 
-class GrowingFile(Generic[Record]):
+class GrowingFile[Record]:
     """A file that another process appends to, read incrementally."""
 
     def __init__(self, path: Path, parse: Callable[[str], list[Record]]) -> None:

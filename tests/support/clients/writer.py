@@ -4,8 +4,6 @@
 PGPASSWORD=… python -m ansible_collections.pgha.cluster.tests.support.clients.writer --address 10.86.0.100 --ledger …
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import socket

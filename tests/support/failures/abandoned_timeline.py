@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creating a timeline that the cluster abandons, and removing it from the WAL archive."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

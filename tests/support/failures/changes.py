@@ -7,8 +7,6 @@ The hardening steps follow the CIS benchmarks for PostgreSQL and Linux. A projec
 with that symptom. The other rows are common slips of an administrator.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 PRELUDE = """set -e; cd /

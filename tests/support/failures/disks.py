@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults of a DRBD cluster's disks: I/O errors and split brain."""
 
-from __future__ import annotations
-
 from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.drbd import disk_state

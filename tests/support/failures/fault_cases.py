@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fault cases as data, the checks that every fault must pass, and steps that several tests share."""
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import time

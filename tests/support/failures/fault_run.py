@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One fault under client load: measures the outage, and checks the safety guarantees after the recovery."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import math

@@ -8,8 +8,6 @@ checks what is still broken. It undoes only the fault; the test must recover the
 commands, and verify that.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterator, Sequence
 

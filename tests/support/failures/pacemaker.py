@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults and operator actions on a Pacemaker cluster, each undone afterwards."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What must stay the same in a cluster that tolerates a stall."""
 
-from __future__ import annotations
-
 from ..servers.cluster import Cluster
 from ..servers.lab import Server
 

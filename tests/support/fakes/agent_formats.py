@@ -7,8 +7,6 @@
 the agents that are already deployed.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

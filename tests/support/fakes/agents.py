@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two agents in one process, with real sockets, engines and files. Only PostgreSQL is fake."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socket

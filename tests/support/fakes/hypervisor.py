@@ -1,18 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of the vCenter and Proxmox APIs that their fence agents use, on a loopback port.
-
-Standard library only: ``python3 hypervisor.py PORT NAME=STATE...`` runs it on a lab node and prints each power change.
-"""
-
-from __future__ import annotations
+"""The parts of the vCenter and Proxmox APIs that their fence agents use, on a loopback port."""
 
 import contextlib
 import json
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -121,9 +115,3 @@ def serving(hypervisor: Hypervisor) -> Iterator[Hypervisor]:
             yield hypervisor
         finally:
             server.shutdown()
-
-
-if __name__ == "__main__":
-    given = dict(word.split("=") for word in sys.argv[2:])
-    with serving(Hypervisor(given, port=int(sys.argv[1]), on_event=lambda event: print(event, flush=True))):
-        threading.Event().wait()

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lab definitions for tests that need no real lab."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, wanted_lab

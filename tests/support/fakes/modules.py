@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A stand-in for AnsibleModule."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any, cast
 

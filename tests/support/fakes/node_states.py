@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """States of a node, as pgha-observer publishes them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

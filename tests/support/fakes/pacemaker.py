@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An in-memory Pacemaker cluster: tool output, the version check of a patch, and a changing status."""
 
-from __future__ import annotations
-
 import datetime
 import re
 import xml.etree.ElementTree as ET

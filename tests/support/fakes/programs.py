@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fake programs: small scripts that come first in PATH."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A shared disk without a second node: a real file system in a file, with a simulated MMP block."""
 
-from __future__ import annotations
-
 import os
 import struct
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A local PostgreSQL with a pgBackRest repository."""
 
-from __future__ import annotations
-
 import contextlib
 import datetime
 import time

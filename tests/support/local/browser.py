@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Opens a page in headless Chromium, and reports what it shows."""
 
-from __future__ import annotations
-
 import html
 import json
 import os

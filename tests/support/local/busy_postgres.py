@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Local PostgreSQL servers under a write load. Their WAL segments have 1 MB, so that many pass in a second."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 from collections.abc import Iterator

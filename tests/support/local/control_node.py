@@ -6,8 +6,6 @@
 The node's files are in that directory. pg_ctl stands in for the cluster manager, and waits while ``hold`` exists.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 import os

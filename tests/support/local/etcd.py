@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A real etcd with one member and mutual TLS, on the loopback address."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import socket

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The application's untidy database on a local server."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs a module of the collection: in a fork, in a separate interpreter, or through Ansible."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

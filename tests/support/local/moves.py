@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two local servers for a logical move. With PGHA_TEST_POSTGRES, the new one has that version."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A real PostgreSQL in a temporary directory, reached over its socket only."""
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import functools

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs Prometheus's promtool."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

@@ -7,8 +7,6 @@ All run in a private network namespace, so the addresses and ports are fixed. A 
 from that address, so a client chooses its own by the one that it connects to. Only those to the nodes come from PROXY.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import json

@@ -7,8 +7,6 @@ Bare Jinja has other escapes, other types and none of our filters. The values co
 ``debug``, because each file that ``copy`` or ``template`` writes costs two module runs.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re

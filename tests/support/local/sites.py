@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two sites of one node each: real PostgreSQL and pgha-site, with pg_ctl for systemd and the cluster manager."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import multiprocessing

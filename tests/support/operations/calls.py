@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Counts the remote calls of a deploy, which determine its duration: the modules that it runs on the servers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

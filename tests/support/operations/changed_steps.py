@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Steps for a cluster that people have changed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import tempfile

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What ``drill.yml`` writes."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

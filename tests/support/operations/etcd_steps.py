@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Steps of a journey on a cluster with etcd."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import time

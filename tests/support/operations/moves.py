@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of a logical move between two labs, under the application's load in two databases."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs the playbooks as a user does, with `ansible-playbook` and an inventory, and parses their output."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The shape of a JSON document as paths and types, and which differences between two shapes break a reader."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Steps with a sick node that are more than one fault of the matrix. The nodes need a disk of their own for /var."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two clusters in labs of their own, one the standby cluster of the other, with the application on the primary one."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import tempfile

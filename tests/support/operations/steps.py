@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Operations and faults on a cluster with the application. Each step ends with a redundant cluster."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

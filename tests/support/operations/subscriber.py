@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults of a primary whose subscription has just received rows that no standby has."""
 
-from __future__ import annotations
-
 import shlex
 
 from ..clients.application import Application

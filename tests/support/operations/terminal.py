@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs commands from the manual in a shell with a terminal, and answers their password prompts."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import select

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of the journeys that start from a release."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ..clients.application import Application, must_deploy_and_start

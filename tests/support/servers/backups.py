@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The backups of a lab cluster, as a test sees them."""
 
-from __future__ import annotations
-
 import json
 import time
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deployed cluster as a test sees it: roles, health, and recovery by the documented commands."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import secrets

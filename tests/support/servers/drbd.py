@@ -6,8 +6,6 @@
 On the fake node, stub programs keep the state in files, and a file stands in for the device.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A shipped example inventory, edited as a user would: the addresses, the secrets, and what they add."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

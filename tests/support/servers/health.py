@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Requests to the health endpoints of lab nodes, and the events that the nodes have recorded."""
 
-from __future__ import annotations
-
 import http.client
 import json
 from typing import Any
@@ -19,7 +17,7 @@ def request(server: Server, path: str, method: str = "GET", network: str = "publ
         connection.request(method, path)
         response = connection.getresponse()
         return response.status, response.read().decode()
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return 0, ""
     finally:
         connection.close()

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Controls a lab from a test: power, cables, freezing, BMCs, and commands on its nodes."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -14,7 +12,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 ROOT = Path("/var/lib/pgha-lab")
 PATIENCE = "PGHA_TEST_PATIENCE"
@@ -29,8 +27,6 @@ IDLE_SECONDS = 30
 BOOT_MARK = "cut -d' ' -f22 /proc/1/stat"
 """The start time of a node's PID 1. The kernel's boot id is the host's, and so the same in all containers."""
 
-Found = TypeVar("Found")
-
 
 def patient(seconds: float, environment: Mapping[str, str] | None = None) -> float:
     """Return a timeout scaled for this machine."""
@@ -38,7 +34,7 @@ def patient(seconds: float, environment: Mapping[str, str] | None = None) -> flo
     return seconds * float(chosen.get(PATIENCE) or 1)
 
 
-def wait_until(
+def wait_until[Found](
     condition: Callable[[], Found],
     deadline: float,
     what: str,

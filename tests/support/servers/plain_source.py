@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A plain PostgreSQL from the Debian package on one server of a lab, with the application."""
 
-from __future__ import annotations
-
 from ..clients.application import Application
 from ..clients.client import SHOP
 from .cluster import Cluster

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates and removes the servers of an example."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

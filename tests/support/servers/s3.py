@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """SeaweedFS from conda-forge as an S3 server on the lab's gateway address."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import secrets

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What differs between the stacks for a test; everything else is the same on all of them."""
 
-from __future__ import annotations
-
 import abc
 import contextlib
 import json

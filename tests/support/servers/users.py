@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A login other than root on a lab server."""
 
-from __future__ import annotations
-
 from .lab import Server
 
 SUDO_USER = "dba"

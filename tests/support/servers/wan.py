@@ -6,8 +6,6 @@
 Run as a program, with the device's name and the delay of one direction in seconds.
 """
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import fcntl

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The credentials of a replaced fence device are kept until the cluster manager uses the new one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A standby that is taken out of service for a restart is put back, even if a step in between fails."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The committed reference pages match the code."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

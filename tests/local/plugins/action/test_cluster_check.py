@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The ``cluster_*`` modules give the same result in Ansible's process as in a separate one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The inputs of a deploy: the collection's files, and every variable that a role takes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

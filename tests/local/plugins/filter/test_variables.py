@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The filter ``normalise`` in a real play: which undefined values get the schema's default, and which fail."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show

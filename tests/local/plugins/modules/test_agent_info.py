@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Querying the local agent, and the result when it does not respond."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

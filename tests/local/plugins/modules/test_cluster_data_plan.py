@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module cluster_data_plan: its actions, and its refusals with the next step."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A deploy has nothing to do only if everything is known to be unchanged."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

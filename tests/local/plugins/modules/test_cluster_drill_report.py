@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module cluster_drill_report."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

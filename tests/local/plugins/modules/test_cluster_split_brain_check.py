@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module cluster_split_brain_check."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module cluster_status: facts in, text and JSON out."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

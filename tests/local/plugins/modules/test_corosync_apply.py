@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A changed corosync.conf is reloaded, restarted or refused, and never silently half applied."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

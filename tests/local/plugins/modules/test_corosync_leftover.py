@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state of the package's default cluster is moved aside once, and no other cluster's is."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """crm_config: idempotence, ownership, concurrent changes, and no secret in its result."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
 from typing import Any

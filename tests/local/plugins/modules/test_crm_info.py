@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """crm_info returns the same keys in every cluster state."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module ``daemon``, against a fake systemctl."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """DRBD metadata on a file that stands in for a device: created once, and never over other data."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

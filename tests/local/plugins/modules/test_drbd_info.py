@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """drbd_info, with DRBD installed or not, and the resource up or down."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """drbd_resource: the steps to each state, the refusals, and the backup copy."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

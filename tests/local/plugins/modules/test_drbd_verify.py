@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A verification is started or joined, and counts only when the kernel logs its completion."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module drill_traffic: the writer and the observers, against a real PostgreSQL."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Credentials are private to root from the start, and are kept as long as the cluster may use them."""
 
-from __future__ import annotations
-
 import stat
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The file for a standby's next start. On a running standby: tests/servers/settings/test_tolerance.py."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module

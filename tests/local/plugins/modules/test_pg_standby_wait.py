@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module pg_standby_wait."""
 
-from __future__ import annotations
-
 import itertools
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module ``place``: through Ansible where its action has a part, and otherwise alone."""
 
-from __future__ import annotations
-
 import grp
 import os
 import pwd

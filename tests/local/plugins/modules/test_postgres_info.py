@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module postgres_info: a missing server is a result, not an error."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The start guard and pgha-start-permit, installed on a real PostgreSQL that is already running."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node requests a certificate only when it needs one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A real file system in a file that stands in for a device: created once, and never over other data."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """shared_disk_info reports what one node sees of a shared disk."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

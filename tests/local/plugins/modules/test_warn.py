@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The warn action, run through Ansible."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here

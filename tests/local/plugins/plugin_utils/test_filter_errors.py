@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A filter's error, as Ansible prints it."""
 
-from __future__ import annotations
-
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Platform variables and the warning about untested platforms, run through Ansible."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The node states that DRBD's fence-peer handler sees, for each Pacemaker version."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """DRBD's fence-peer handler requests fencing itself only if Pacemaker has scheduled it and cannot start it."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Clusters that share a witness: each restricts its ports there without locking the other out."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

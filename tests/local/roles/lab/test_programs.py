@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The pure parts of the lab's programs server and bmc."""
 
-from __future__ import annotations
-
 import errno
 import importlib
 import os

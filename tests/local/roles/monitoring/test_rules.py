@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The alert rules, evaluated by promtool."""
 
-from __future__ import annotations
-
 import re
 
 import yaml

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """PostgreSQL validates pg_hba.conf and custom settings before they are installed."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Secrets are generated only for a new cluster."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.local.rendering import attempt, shown

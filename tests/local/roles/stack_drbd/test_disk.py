@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An unusable disk is refused before anything is installed, also in check mode. A disk in use is not touched."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

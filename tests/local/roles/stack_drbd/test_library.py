@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The helpers that override those of the OCF shell library."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

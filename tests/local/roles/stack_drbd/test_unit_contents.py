@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service's directory is copied to a new disk once. A disk that has been in use keeps its content."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

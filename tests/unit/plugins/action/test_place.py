@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """File contents may include passwords, and must not reach the host's system log."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import MagicMock
 

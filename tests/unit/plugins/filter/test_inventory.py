@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The filters that read the inventory and the registered results."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

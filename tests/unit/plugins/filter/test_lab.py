@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An inventory's servers as lab servers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

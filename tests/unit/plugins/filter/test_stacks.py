@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The filters about stacks and about who may use the health endpoints."""
 
-from __future__ import annotations
-
 from ansible_collections.pgha.cluster.plugins.filter.stacks import capabilities, health_sources
 
 

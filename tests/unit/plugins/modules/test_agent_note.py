@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Node attributes in a local file: merged, and written only on a change."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

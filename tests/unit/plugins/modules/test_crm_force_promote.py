@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A forced promotion is recorded atomically, and not in check mode."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import pytest

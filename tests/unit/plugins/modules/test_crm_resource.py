@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """crm_resource: cleanup, move, and waiting for a promotion."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

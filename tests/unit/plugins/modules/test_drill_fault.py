@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module drill_fault."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module lab_claim: reserving a lab, and refusing before anything is created."""
 
-from __future__ import annotations
-
 import ipaddress
 from pathlib import Path
 from typing import Any

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module watchdog_info."""
 
-from __future__ import annotations
-
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.systemd import PROPERTIES
 from ansible_collections.pgha.cluster.plugins.modules import watchdog_info

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The pure parts of the User Mode Linux launcher."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import socket

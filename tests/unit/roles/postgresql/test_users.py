@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Passwords are sent in SQL statements, which the server must not log."""
 
-from __future__ import annotations
-
 import re
 
 from ansible_collections.pgha.cluster.plugins.filter.config_files import session_options

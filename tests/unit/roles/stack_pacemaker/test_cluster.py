@@ -6,8 +6,6 @@
 No timeout is below the resource agent's advised minimum: Pacemaker treats a timeout as a failure and acts on it.
 """
 
-from __future__ import annotations
-
 import re
 
 import pytest

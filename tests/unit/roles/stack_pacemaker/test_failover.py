@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A manual failover sets every attribute that a promotion needs, in any replication mode."""
 
-from __future__ import annotations
-
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import REBOOT, Wanted, make_plan
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover

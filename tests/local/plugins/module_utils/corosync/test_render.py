@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A real Corosync accepts the rendered ``corosync_settings``, and our parser reads a file as the daemon does."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-recall rewrites lost node attributes and purges removed nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

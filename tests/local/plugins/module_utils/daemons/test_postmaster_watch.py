@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-watch distinguishes a crash from a shutdown. Real processes stand in for the postmaster."""
 
-from __future__ import annotations
-
 import math
 import queue
 import subprocess

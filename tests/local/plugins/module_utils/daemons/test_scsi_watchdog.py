@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node reboots when two polls in a row show that the key it had is gone from a reserved disk."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

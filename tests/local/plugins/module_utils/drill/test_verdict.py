@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """From a ledger to the figures, the verdict and the page of a drill."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill import faults, html, measure, verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Attempt, Outcome, Sample, State

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fence devices: no secret becomes a parameter, and the node that a device fences gets none of its secrets."""
 
-from __future__ import annotations
-
 import re
 import stat
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fence delay is derived from the devices, and the value that the check advises is sufficient."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the stream does not carry exactly is equal at the promotion, or refused by name."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

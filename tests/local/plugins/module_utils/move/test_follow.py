@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a logical copy carries over, what it refuses, and what it does to the application."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sql import quoted
 from ansible_collections.pgha.cluster.plugins.module_utils.model.move import MoveView

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the application may do during a move, and what the closed side takes."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.move import rehearsal, stream
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session

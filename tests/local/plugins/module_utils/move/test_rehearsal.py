@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What would fail later is refused before the freeze, and a first copy that fails is undone."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 

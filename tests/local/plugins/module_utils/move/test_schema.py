@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A move keeps what a plain dump and restore would change, and its comparison sees what an application can."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.move import definitions, schema, shared_objects
 from ansible_collections.pgha.cluster.tests.support.local.moves import error_of, pair_with

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The promotion in a logical move: no commit is lost, and at no time do both sides take writes."""
 
-from __future__ import annotations
-
 import itertools
 
 import pytest

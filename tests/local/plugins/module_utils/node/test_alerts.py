@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The delivery of events to real commands and to a real web server."""
 
-from __future__ import annotations
-
 import email
 import json
 import socket

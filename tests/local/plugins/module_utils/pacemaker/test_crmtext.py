@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing crmsh text: line numbers, secrets, error messages, and agreement with the real crmsh."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

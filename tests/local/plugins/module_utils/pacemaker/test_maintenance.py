@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Timed maintenance mode: entering, leaving, expiry and clock skew."""
 
-from __future__ import annotations
-
 import contextlib
 import datetime
 import shutil

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state of a server, from query results captured on PostgreSQL 15 and 17."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

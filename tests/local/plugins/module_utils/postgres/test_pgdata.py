@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Inspecting a stopped data directory: processes, WAL, leftovers and obstacles."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import time

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The crash recovery before a rewind, with a real PostgreSQL."""
 
-from __future__ import annotations
-
 import os
 import signal
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The cluster's own sessions work under any server, database or role setting, and all use the pinned options."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

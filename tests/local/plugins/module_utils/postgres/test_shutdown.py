@@ -4,8 +4,6 @@
 """Clients that delay a fast shutdown of a real PostgreSQL: it ends promptly and cleanly, and the standby has all
 WAL."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import signal

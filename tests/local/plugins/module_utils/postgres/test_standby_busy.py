@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node becomes a standby of a real PostgreSQL that never stops writing."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

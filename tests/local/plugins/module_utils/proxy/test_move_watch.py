@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Clients of both clusters' PgBouncers follow the writes of a logical move."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two sites that each have commits of their own, with real PostgreSQL."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import shutil

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A follower with an apply delay, with limits that are too low, and with a bad state file."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from dataclasses import replace

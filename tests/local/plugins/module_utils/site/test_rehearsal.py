@@ -4,8 +4,6 @@
 # pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """The drill of a standby cluster, with real PostgreSQL."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

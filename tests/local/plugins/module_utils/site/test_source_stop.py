@@ -4,8 +4,6 @@
 # pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """What counts as proof that a source has stopped, and as a sign of life, with real PostgreSQL."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from dataclasses import replace

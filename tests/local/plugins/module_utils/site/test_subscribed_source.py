@@ -4,8 +4,6 @@
 # pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """The promotion of a standby cluster whose source is a logical subscriber."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.site.standby import Standby

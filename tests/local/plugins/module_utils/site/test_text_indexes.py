@@ -4,8 +4,6 @@
 # pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """Copies of a source that sorts text differently, or does not say how. Indexes are built under C, and relabelled."""
 
-from __future__ import annotations
-
 import functools
 import subprocess
 import tempfile

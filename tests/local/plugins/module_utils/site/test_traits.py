@@ -4,8 +4,6 @@
 # pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """What is read from a real source, and what is said of what cannot be read."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import psycopg

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status as a page, in a real browser."""
 
-from __future__ import annotations
-
 import json
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text import html

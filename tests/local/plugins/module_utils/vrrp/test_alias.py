@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A labelled address resolves to its device, because keepalived accepts only device names."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The configuration: all missing, invalid and conflicting values are reported together."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agent reads and writes the datagrams, state files and JSON of release 0.1.0, and only adds keys."""
 
-from __future__ import annotations
-
 import json
 import re
 

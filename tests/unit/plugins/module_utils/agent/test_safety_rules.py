@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The safety rules, checked against many thousands of reproducible random observations."""
 
-from __future__ import annotations
-
 import functools
 import random
 from collections.abc import Mapping

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state record, the session counter, the flags and the boot ID."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Atomic writes, and the desired state of files and directories."""
 
-from __future__ import annotations
-
 import grp
 import os
 import pwd

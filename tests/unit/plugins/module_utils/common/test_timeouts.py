@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """S7: every derived timeout outlasts the failure tolerance, in the order that safety needs."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

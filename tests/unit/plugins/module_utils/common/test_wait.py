@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Polling for a condition with a deadline."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -4,8 +4,6 @@
 
 """When a node needs a new certificate from the witness, and how the NSS database is replaced."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping, Sequence
 from pathlib import Path

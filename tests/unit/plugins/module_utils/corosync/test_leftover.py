@@ -4,8 +4,6 @@
 
 """Whether the state on a node belongs to the package's default cluster or to a real one."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

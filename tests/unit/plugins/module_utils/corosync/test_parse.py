@@ -4,8 +4,6 @@
 
 """Reading corosync.conf and the running configuration."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@
 
 """What each changed setting needs to take effect."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import parse_config
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import Effort, plan_config

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The controller is restarted only on a node that has lost another before joining."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.startup_fencing import restart_if_lost
 

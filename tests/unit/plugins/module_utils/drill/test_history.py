@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The invariants on recorded writes, nodes and VIPs; each check must fail when its invariant is violated."""
 
-from __future__ import annotations
-
 import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.vips import gratuitous_arp

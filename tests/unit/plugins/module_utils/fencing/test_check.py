@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a node can be fenced: device status, evidence of its target, fencing levels, and conflicting verdicts."""
 
-from __future__ import annotations
-
 import uuid
 from typing import Any
 

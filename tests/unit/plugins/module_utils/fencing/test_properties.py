@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fencing properties under both names. The expected values are those of crm_simulate 3.0.3 and the Pacemaker manual."""
 
-from __future__ import annotations
-
 import copy
 import xml.etree.ElementTree as ET
 

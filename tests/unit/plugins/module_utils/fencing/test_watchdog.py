@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When Pacemaker may rely on a watchdog, and the verdict on one."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The schema agrees with the playbooks, the stacks and the modules that receive its values."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.doc_fragments.poolers import ModuleDocFragment

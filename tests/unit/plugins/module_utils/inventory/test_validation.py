@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Inventory validation: valid inventories pass, and each problem names its variable."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Ordinary spellings give the canonical value, and ambiguous ones are not guessed at."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keys, identities and configuration on disk."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Servers with their own kernel: validation and container options."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Names and identities of a lab."""
 
-from __future__ import annotations
-
 import json
 import uuid
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing the output of the kernel, podman and ip."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

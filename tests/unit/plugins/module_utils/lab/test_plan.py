@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validating a lab, and planning its creation and removal."""
 
-from __future__ import annotations
-
 import ipaddress
 from dataclasses import replace
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """iSCSI disks: validation, the target and initiator scripts, and the device path in the inventory."""
 
-from __future__ import annotations
-
 import itertools
 from pathlib import Path
 from typing import Any

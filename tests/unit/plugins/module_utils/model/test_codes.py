@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The registry of finding codes, and its use by the code that makes findings."""
 
-from __future__ import annotations
-
 import ast
 import re
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The command pgha: its output and its exit statuses."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

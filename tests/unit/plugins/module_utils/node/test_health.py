@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The health service on a real socket: its limits on sources, size, time and connections."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The main loop of pgha-observer, with sources that the test controls."""
 
-from __future__ import annotations
-
 import select
 from dataclasses import replace
 from types import SimpleNamespace

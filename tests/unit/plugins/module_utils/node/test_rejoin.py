@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When a former primary rejoins, and what one attempt does."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

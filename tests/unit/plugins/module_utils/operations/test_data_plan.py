@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which node's data the cluster uses: the decision table, and an invariant over all inputs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Nothing is discarded unless the disks have provably diverged."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When an online verification may run, and on which node it starts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which node may be promoted manually, and every reason against it."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

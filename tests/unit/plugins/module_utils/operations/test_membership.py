@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a node may be added or removed: the decision tables."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

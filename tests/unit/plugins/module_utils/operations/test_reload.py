@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether settings may be loaded: the decision table."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which nodes restart, in which order, and what blocks that."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

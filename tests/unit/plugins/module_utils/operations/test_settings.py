@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which settings are refused for being too low for the data."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

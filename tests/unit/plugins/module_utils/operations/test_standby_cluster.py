@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the operations and the status make of a standby cluster."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, replace
 
 import pytest

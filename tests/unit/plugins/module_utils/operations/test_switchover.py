@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which standby may take over in a switchover, and every reason against it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which parameter changes need no restart, and how their effect is simulated."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The check of the resource agent. The server tests run it on the packaged agent, and on changed copies of that."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.agent_hooks import HOOKS, missing, problems

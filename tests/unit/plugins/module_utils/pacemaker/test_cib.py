@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The CIB's objects: their canonical form and their ownership."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 
 import pytest

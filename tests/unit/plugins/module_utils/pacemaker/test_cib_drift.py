@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Changes to the CIB of a deployed cluster."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Applying crmsh text: nothing is written to a CIB that has changed, and no secret is shown."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib, configure

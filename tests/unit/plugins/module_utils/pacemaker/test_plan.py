@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The CIB plan: managed objects match the text, unmanaged ones are kept, and applying it is idempotent."""
 
-from __future__ import annotations
-
 import copy
 import xml.etree.ElementTree as ET
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Merging options into a connection string. On a running standby: tests/servers/settings/test_tolerance.py."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Free space, measured on real file systems."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every query has a deadline, in every thread."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

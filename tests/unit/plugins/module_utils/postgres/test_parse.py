@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing the captured output of the tools of PostgreSQL 15 and 17."""
 
-from __future__ import annotations
-
 import datetime
 import time
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """PgBouncer PAUSE and RESUME: no client is left waiting, whatever fails."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

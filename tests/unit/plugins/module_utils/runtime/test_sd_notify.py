@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The notifications to systemd."""
 
-from __future__ import annotations
-
 import socket
 import uuid
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What keeps a node from running the source's data."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When a source counts as released, and which WAL a candidate must have."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

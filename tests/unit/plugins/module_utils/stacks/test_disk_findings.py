@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Findings and advice for disks that have failed, diverged or cannot be used."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

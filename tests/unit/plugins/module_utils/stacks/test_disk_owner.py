@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A file system stores owners by ID, so the service's user needs the same IDs on both nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Nodes that cannot use the cluster's disk."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Drift in files, against a real deploy record."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a fence check knows of the cluster, from Pacemaker and from pgha-agent."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

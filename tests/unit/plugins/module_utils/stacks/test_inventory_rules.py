@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The inventory rules of each stack agree with its capabilities. The messages are tested through validation."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import with_defaults

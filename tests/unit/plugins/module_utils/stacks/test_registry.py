@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The advice of the stack adapters."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two nodes on a shared disk, described as a primary and a standby."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The role of a systemd unit, and the operations that do not apply to one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Status with incomplete facts, and findings about the cluster as a whole."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

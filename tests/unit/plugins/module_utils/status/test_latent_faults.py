@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults that look harmless: blocked writes, and a standby or ping target that is permanently lost."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """S8 over generated timeline histories: status and failover against the commits that each node really holds."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a standby has every commit, according to PostgreSQL and the cluster manager."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, on_topic, status

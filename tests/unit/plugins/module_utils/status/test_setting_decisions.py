@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every setting of every supported PostgreSQL has a decision, and the manual's table shows it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

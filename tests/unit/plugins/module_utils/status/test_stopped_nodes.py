@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Findings about nodes on which the service is not running."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

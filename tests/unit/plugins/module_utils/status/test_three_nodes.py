@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Status of three nodes and a witness, where it differs from that of two."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR

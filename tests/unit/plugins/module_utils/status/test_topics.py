@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Each topic, on the captured facts of a healthy cluster with one thing changed."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

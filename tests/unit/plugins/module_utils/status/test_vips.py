@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which node holds each VIP, and whether PostgreSQL listens on it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

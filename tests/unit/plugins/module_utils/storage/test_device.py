@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Existing data on a device is never overwritten unless exactly its signature was named."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The VRRP instances of two nodes: each monitors its peer, and each VIP has one owner."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 

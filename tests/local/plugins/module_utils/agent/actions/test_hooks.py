@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Alert hooks receive the event and never block the agent."""
 
-from __future__ import annotations
-
 import json
 import os
 import threading

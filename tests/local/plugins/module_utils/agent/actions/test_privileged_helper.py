@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verbs of the privileged helper."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import subprocess

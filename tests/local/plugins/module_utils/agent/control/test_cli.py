@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The command line, against running agents."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

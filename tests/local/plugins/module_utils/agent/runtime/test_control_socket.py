@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The control socket: read and write permissions, and misbehaving clients."""
 
-from __future__ import annotations
-
 import json
 import os
 import selectors

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two running agents: heartbeats, invalid datagrams, requests, handover, and restarts that change nothing."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import socket

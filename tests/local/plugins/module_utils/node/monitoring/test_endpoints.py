@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status code of each path, and the metrics."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

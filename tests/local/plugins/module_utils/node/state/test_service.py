@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The probes, against a real PostgreSQL."""
 
-from __future__ import annotations
-
 import contextlib
 
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig

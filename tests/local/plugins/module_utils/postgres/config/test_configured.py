@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Status findings and deploy refusals for the settings and slots of a real server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

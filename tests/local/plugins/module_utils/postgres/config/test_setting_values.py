@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Values are read as a real PostgreSQL reads them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

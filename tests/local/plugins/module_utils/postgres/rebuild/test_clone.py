@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A clone is verified before the swap, and the old data is moved aside, wherever the run is interrupted."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import shutil

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The order of the steps in one run of pg_basebackup or pg_standby, and that a second run changes nothing."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A clone of a real server keeps its WAL on the separate disk, in every layout and wherever it is interrupted."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The end of the WAL and the newest node, on real data directories that crashed, were promoted and diverged."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

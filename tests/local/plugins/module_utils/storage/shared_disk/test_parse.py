@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing real ext4 file systems, udev properties and mount information."""
 
-from __future__ import annotations
-
 import struct
 import subprocess
 from pathlib import Path

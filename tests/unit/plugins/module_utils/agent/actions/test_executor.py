@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands that each decision runs, and what proves that the peer is powered off."""
 
-from __future__ import annotations
-
 import threading
 from pathlib import Path
 from typing import Any

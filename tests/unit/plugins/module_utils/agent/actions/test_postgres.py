@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of each action on the local PostgreSQL, their order, and their failures."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The action scheduler: one action at a time, preemption by a stop, and fencing in parallel."""
 
-from __future__ import annotations
-
 import threading
 from dataclasses import replace
 from pathlib import Path

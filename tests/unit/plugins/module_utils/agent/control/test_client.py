@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The control socket client: no agent, an incomplete response, a refusal."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from pathlib import Path

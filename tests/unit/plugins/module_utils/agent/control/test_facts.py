@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The conversion of the agent's status, and the findings and advice that result from it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """``pgha-agent check`` and the Nagios plugin conventions."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

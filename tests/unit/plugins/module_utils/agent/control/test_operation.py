@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tracking a switchover or failover: its phases, its success, and each way to fail."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import NoResponseError

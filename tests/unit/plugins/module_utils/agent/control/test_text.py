@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The human-readable output of ``status`` and ``why``."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The failover decision as a table: observation, action and reason."""
 
-from __future__ import annotations
-
 from dataclasses import fields, replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The engine: what it remembers between ticks, and that state is durable before it is reported."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The properties of an observation: when a standby requests the offered takeover."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any, get_type_hints
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The peer protocol: only a current, signed heartbeat from the peer is accepted."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

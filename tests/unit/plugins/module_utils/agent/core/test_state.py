@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Transitions of the state record."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

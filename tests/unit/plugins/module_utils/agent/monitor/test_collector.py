@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state collector, and how it is wired to the action executor."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The interpretation of the health query's result."""
 
-from __future__ import annotations
-
 import functools
 import threading
 from typing import Any

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The PostgreSQL monitor: from processes and query results to a state."""
 
-from __future__ import annotations
-
 import json
 import os
 from dataclasses import astuple

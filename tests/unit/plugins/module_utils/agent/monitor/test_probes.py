@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The network probes, and that a result from before the peer's last heartbeat does not count."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import wait
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How the agent connects to the local PostgreSQL."""
 
-from __future__ import annotations
-
 import contextlib
 from unittest.mock import Mock
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """keepalived's FIFO is read in order and without loss."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The UDP sockets: late binding, filtering by sender, and no blocking."""
 
-from __future__ import annotations
-
 import select
 import socket
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The event log: one line per event, a decision only when it changes, and alerts to the hooks."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

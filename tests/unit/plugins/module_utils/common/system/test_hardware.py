@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The hardware UUID of a host."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.hardware import hardware

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state of a systemd unit, the files that it has not read, and the resulting systemctl commands."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

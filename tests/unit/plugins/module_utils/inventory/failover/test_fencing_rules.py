@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of fence devices, and its robustness against values of any type."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from pathlib import Path
@@ -175,7 +173,7 @@ def test_every_valid_inventory_has_a_topology(text: str) -> None:
     values["networks"]["public"] = text
     try:
         joined = topology(servers, values["networks"], values["virtual_addresses"])
-    except (ValueError, PghaError):
+    except ValueError, PghaError:
         assert problems(servers, values)
     else:
         assert joined["database"] == ["n1", "n2"]

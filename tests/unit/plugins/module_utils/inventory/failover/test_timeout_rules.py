@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of the failure tolerance and of explicit timeouts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Watchdog fencing is refused wherever a frozen watchdog would break a guarantee."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

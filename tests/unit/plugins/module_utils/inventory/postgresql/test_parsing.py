@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The rate limit for cloning a standby."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.parsing import clone_rate
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.readers import rate

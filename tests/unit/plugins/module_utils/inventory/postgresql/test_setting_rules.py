@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """PostgreSQL settings that the cluster manages are refused, with the alternative to use."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

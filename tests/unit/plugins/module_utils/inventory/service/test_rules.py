@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of ``pgha_service``: a service that would break its node is refused."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

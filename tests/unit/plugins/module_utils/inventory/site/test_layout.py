@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What pgha_standby_of and pgha_standby_cluster accept."""
 
-from __future__ import annotations
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site import readers as site_readers
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site.layout import layout, site_problems

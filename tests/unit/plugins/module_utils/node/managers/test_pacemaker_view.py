@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node's view of a CIB, and the proof that lets a former primary rejoin."""
 
-from __future__ import annotations
-
 import datetime
 import xml.etree.ElementTree as ET
 

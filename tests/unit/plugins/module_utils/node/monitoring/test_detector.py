@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which events a sequence of states produces."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.detector import Detector, Memory

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reading and editing postgresql.auto.conf."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

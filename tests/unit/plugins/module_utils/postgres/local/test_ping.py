@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The protocol-level ping, and responses that do not come from PostgreSQL."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which processes belong to the local PostgreSQL, and how their exit is detected."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

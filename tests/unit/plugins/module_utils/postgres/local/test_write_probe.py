@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which write probe errors make PostgreSQL unhealthy, and which concern only the probe."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

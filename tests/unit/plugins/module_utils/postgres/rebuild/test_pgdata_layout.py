@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The data directory must not be a mount point, and its parent must not be shared with other users."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

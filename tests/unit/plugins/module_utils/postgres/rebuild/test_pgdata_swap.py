@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which moved-aside data directories are kept."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.pgdata_swap import drop_older

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parsing DRBD's output: states captured from both nodes with 8.4, and the documented format of 9."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decision tables: when a node may be promoted, discard its data, or skip the initial sync."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

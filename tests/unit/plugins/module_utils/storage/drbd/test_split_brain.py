@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether the data of two nodes is the same, behind, diverged or unrelated."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

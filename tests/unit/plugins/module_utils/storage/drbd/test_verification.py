@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decision table: when an online verification may run."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

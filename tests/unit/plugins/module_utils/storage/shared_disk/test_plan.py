@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Both nodes must see the same disk before anything is written to it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest
