@@ -41,7 +41,8 @@ ORIGIN = re.compile(r"\d{4}-\S+Z \S+ .*?: ")
 
 def timeline(logs: Mapping[str, list[Any]]) -> str:
     """Merge the log entries of all hosts. Those with the same time keep their order."""
-    merged = sorted(((*entry, host) for host, entries in logs.items() for entry in entries), key=lambda row: row[0])
+    merged = [(at, source, text, host) for host, entries in logs.items() for at, source, text in entries]
+    merged.sort(key=lambda row: row[0])
     return "".join(
         f"{datetime.datetime.fromtimestamp(at, datetime.UTC):%Y-%m-%dT%H:%M:%S.%f}Z {host} {source}: {text}\n"
         for at, source, text, host in merged

@@ -96,7 +96,7 @@ def check(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None = Non
             inherited.save(Path(config.config_directory), config.data)
     with file_lock(config.state_file("check.lock")):
         try:
-            found = _query(config, tool, other) | {"error": ""}
+            found: dict[str, Any] = _query(config, tool, other) | {"error": ""}
         except PghaError as error:
             found = stored(path) | {"error": brief(error), "repaired": []}
         repaired = found.pop("repaired", [])

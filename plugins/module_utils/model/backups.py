@@ -76,7 +76,9 @@ class BackupState:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> BackupState:
         """Read plain data, which a newer release may have written."""
-        return cls(**known_fields(cls, data) | {"second": cls.of(data["second"]) if data.get("second") else None})
+        values = known_fields(cls, data)
+        values["second"] = cls.of(data["second"]) if data.get("second") else None
+        return cls(**values)
 
     @property
     def repositories(self) -> tuple[BackupState, ...]:

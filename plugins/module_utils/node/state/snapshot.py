@@ -148,7 +148,8 @@ def parse(text: str) -> Snapshot:
     for name, kind in (("manager", ManagerView), ("service", ServiceView), ("rejoin", RejoinView)):
         data[name] = kind(**known_fields(kind, data[name]))
     data["vitals"] = Vitals.of(data.get("vitals", {}))
-    return Snapshot(**data | {"backup": BackupState.of(data["backup"]) if data.get("backup") else None})
+    data["backup"] = BackupState.of(data["backup"]) if data.get("backup") else None
+    return Snapshot(**data)
 
 
 def read(now: float, path: Path = PATH) -> Snapshot | None:
