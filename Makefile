@@ -43,7 +43,8 @@ venv: $(READY) ## Install what the controller needs into .venv
 $(READY): requirements.txt .python-version
 	$(if $(shell command -v $(PYTHON)),,$(error $(PYTHON) is not on the PATH. Install it, or give its place: make PYTHON=/path/to/python))
 	@tools/prerequisites
-	@$(PYTHON) -m venv --clear .venv
+	@# By its real path: tests run it as the user postgres, who cannot follow a link in root's home directory.
+	@"$$($(PYTHON) -c 'import os, sys; print(os.path.realpath(sys.executable))')" -m venv --clear .venv
 	@echo "Installing the locked Python packages into .venv (once, about half a minute)"
 	@.venv/bin/python -m pip install -qq --disable-pip-version-check --require-hashes -r requirements.txt
 	@mkdir -p .collections/ansible_collections/pgha
