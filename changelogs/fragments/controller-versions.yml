@@ -7,3 +7,8 @@ breaking_changes:
 removed_features:
   - >-
     ``make test-newest-ansible`` is gone. ``make test`` uses the newest Ansible.
+bugfixes:
+  - >-
+    With ansible-core 2.22, ``--diff`` shows the new content of a configuration file. It was masked as a secret.
+  - >-
+    crm_config - with ansible-core 2.22, a password in the configuration is masked wherever the output quotes it.

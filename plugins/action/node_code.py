@@ -22,4 +22,6 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Run the module with the packed files."""
         super().run(tmp, task_vars)
         sources = pack(read_sources(Path(__file__).resolve().parents[1] / "module_utils"))
-        return dict(self._execute_module(module_args={**self._task.args, "sources": sources}, task_vars=task_vars))
+        # Otherwise the module would write all of the code to the host's system log.
+        variables = {**(task_vars or {}), "ansible_no_target_syslog": True}
+        return dict(self._execute_module(module_args={**self._task.args, "sources": sources}, task_vars=variables))

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the module of the same name: gives it the code, signs its certificates, and decodes its diff."""
+"""Runs the module of the same name: gives it the code, and signs its certificates."""
 
 from __future__ import annotations
 
-import base64
 from pathlib import Path
 from typing import Any
 
@@ -41,7 +40,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             results.append(self._execute_module(module_args=arguments, task_vars=variables))
         merged = {key: [one for result in results for one in result.get(key, ())] for key in ("placed", "diff")}
         changed = any(result.get("changed") for result in results)
-        return {**results[-1], **merged, "changed": changed, "diff": [_diff(*encoded) for encoded in merged["diff"]]}
+        return {**results[-1], **merged, "changed": changed}
 
 
 def _expand(entry: dict[str, Any], host: str) -> list[dict[str, Any]]:
@@ -78,8 +77,3 @@ def _signed(request: dict[str, str], wanted: dict[str, Any]) -> str:
             f"Cannot issue {request['path']}.crt for {', '.join(wanted['names'])}. Set the role's *_tls_ca_certificate "
             "and *_tls_ca_key to the certificate authority that signs it. The role pgha.cluster.secrets creates one."
         ) from error
-
-
-def _diff(name: str, *sides: str) -> dict[str, str]:
-    before, after = (base64.b64decode(side).decode(errors="replace") for side in sides)
-    return {"before_header": name, "after_header": name, "before": before, "after": after}

@@ -55,9 +55,9 @@ lines:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible.module_utils.basic import missing_required_lib
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.text.ip import HAS_NETADDR
 from ..module_utils.common.text.redaction import without
@@ -119,22 +119,15 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     return result | {key: [without(line, secrets) for line in result[key]] for key in ("lines", "warnings")}
 
 
-ARGUMENTS: dict[str, Any] = {
-    # Contains the passwords of the fence devices, which must not reach the system log.
-    "servers": {"type": "raw", "required": True, "no_log": True},
-    # Contains the passwords of pgha_users.
-    "values": {"type": "dict", "no_log": True},
-}
+# The action validates these. no_log would mask each of their values, even a host name, in all later output.
+ARGUMENTS: dict[str, Any] = {"servers": {"type": "raw", "required": True}, "values": {"type": "dict"}}
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    # Otherwise no_log would mask every value in servers, including the host names.
-    users = canonical("users", (module.params["values"] or {}).get("users"))
-    passwords = [mapping(user).get("password") for user in users] if isinstance(users, list) else []
-    module.no_log_values = _secrets(module.params["servers"]) | {str(one) for one in passwords if one}
-    finish(module, lambda: decide(module.params))
+    # A separate process logs its arguments, and these contain the passwords of the fence devices and of pgha_users.
+    hidden = {name: {**spec, "no_log": True} for name, spec in ARGUMENTS.items()}
+    run_module(hidden, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

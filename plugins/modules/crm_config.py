@@ -94,6 +94,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.secrets import register_secrets
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
@@ -219,8 +220,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    # From here on only the secrets in the text are hidden: a diff or an error that quotes the text stays readable.
-    module.no_log_values = (module.no_log_values - {module.params["config"]}) | secret_values(module.params["config"])
+    # no_log masks the text only as a whole, and an error may quote a part of it.
+    register_secrets(secret_values(module.params["config"]))
     finish(module, lambda: work(module, Gateway(run)))
 
 

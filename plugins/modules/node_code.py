@@ -55,8 +55,7 @@ def main() -> None:
     arguments = {
         "path": {"type": "path", "default": str(ROOT)},
         "programs": {"type": "dict", "default": {}},
-        # No secret, but too long for the node's log.
-        "sources": {"type": "str", "no_log": True},
+        "sources": {"type": "str"},
     }
     run_module(arguments, lambda module: install_code(module.params, check_mode=module.check_mode))
 

@@ -59,10 +59,7 @@ options:
         type: path
         required: true
       content:
-        description:
-          - The content of the file. Required for a file.
-          - It counts as a secret, which ansible-core 2.22 masks in all later output. So write a file that holds only
-            a number or a name with M(ansible.builtin.copy).
+        description: The content of the file. Required for a file.
         type: str
       state:
         description:
@@ -84,7 +81,7 @@ options:
           - The first authority signs, on the controller, which takes a second module run. A certificate of any of
             them is kept.
         type: dict
-      secret: {description: Show no diff., type: bool, default: false}
+      secret: {description: Show no diff and mask the content in all later output., type: bool, default: false}
       only_if: {description: Whether this entry applies., type: bool, default: true}
       owner:
         description: The name of the owner.
@@ -135,13 +132,14 @@ placed:
   sample: [/usr/local/sbin/greet]
 """
 
-import base64
 import contextlib
 import time
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.text.converters import to_text
+from ansible.module_utils.secrets import register_secrets
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.deploy.certificates import KeyPair
@@ -165,6 +163,7 @@ class Placement:
         """Handle everything, or all up to a certificate that the controller has to sign."""
         params = self.module.params
         files = [(FileSpec.of(entry), entry) for entry in params["files"] if entry["only_if"]]
+        register_secrets(entry["content"] for _spec, entry in files if entry["secret"] and entry["content"])
         self._services(stop=True)
         for argv in account_commands(params["account"]) if params["account"] else ():
             self._report(argv[-1], "", " ".join(argv) + "\n")
@@ -183,9 +182,8 @@ class Placement:
     def _report(self, name: str, before: bytes | str, after: bytes | str) -> None:
         self.outcome["changed"] = True
         if self.module._diff:
-            # Encoded, or no_log would mask the content.
-            sides = (side.encode() if isinstance(side, str) else side for side in (before, after))
-            self.outcome["diff"].append([name, *(base64.b64encode(side).decode() for side in sides)])
+            sides = {"before": to_text(before, errors="replace"), "after": to_text(after, errors="replace")}
+            self.outcome["diff"].append({"before_header": name, "after_header": name, **sides})
 
     def _path(self, spec: FileSpec, entry: dict[str, Any]) -> None:
         if not (change := change_of(spec, entry["state"], entry["block"])):
@@ -259,7 +257,8 @@ def main() -> None:
     only_if = {"type": "bool", "default": True}
     file = {
         "path": {"type": "path", "required": True},
-        "content": {"type": "str", "no_log": True},
+        # Not no_log, which would mask it in the diff and in all later output. The action keeps it out of syslog.
+        "content": {"type": "str"},
         "state": {
             "type": "str",
             "choices": ["file", "directory", "private", "touched", "certificate", "absent"],
@@ -291,8 +290,7 @@ def main() -> None:
     arguments = {
         "account": {"type": "dict", "options": account},
         "programs": {"type": "dict"},
-        # No secret, but too long for the output.
-        "sources": {"type": "str", "no_log": True},
+        "sources": {"type": "str"},
         "files": {"type": "list", "elements": "dict", "default": [], "options": file},
         "services": {"type": "list", "elements": "dict", "default": [], "options": service},
     }

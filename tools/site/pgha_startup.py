@@ -39,7 +39,7 @@ def hide_dsa_warning() -> None:
 def add_pidfd_calls() -> None:
     """Let the tests run the servers' code. Debian's Python has these calls, and a portable build may lack them."""
     if not hasattr(os, "pidfd_open"):
-        vars(os)["pidfd_open"] = lambda pid: _syscall(PIDFD_OPEN, pid, 0)
+        vars(os)["pidfd_open"] = lambda pid, flags=0: _syscall(PIDFD_OPEN, pid, flags)
         vars(signal)["pidfd_send_signal"] = lambda pidfd, number: _syscall(PIDFD_SEND_SIGNAL, pidfd, number, 0, 0)
 
 

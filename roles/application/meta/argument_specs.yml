@@ -11,7 +11,7 @@ argument_specs:
         type: raw
         default: []
         description: As C(pgha_databases).
-      # Not no_log: from ansible-core 2.22 on, that masks the users' names in all later output.
+      # Not no_log, which would mask the users' names in all later output.
       application_users:
         type: raw
         default: []

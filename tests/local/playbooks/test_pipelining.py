@@ -17,4 +17,5 @@ def test_tasks_leave_no_files_that_postgres_would_have_to_read(tmp_path: Path) -
     }
     done = play_here(tmp_path, play, "-vvvv")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "Pipelining is enabled" in done.stdout
+    assert "> EXEC " in done.stdout
+    assert "> PUT " not in done.stdout

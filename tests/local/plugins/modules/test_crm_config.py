@@ -5,6 +5,7 @@
 
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -21,7 +22,7 @@ from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import (
     MaintenancePacemaker,
     fixture,
 )
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 TEXT = "primitive extra ocf:pacemaker:Dummy\n"
 EXTRA = '<primitive id="extra" class="ocf" provider="pacemaker" type="Dummy"/>'
@@ -168,13 +169,14 @@ def test_an_unusable_name_is_refused(cluster: FakePacemaker) -> None:
     assert cluster.calls == []
 
 
-def test_an_error_quotes_the_text_without_its_secret(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("PATH", "/nowhere")
-    text = "primitive f stonith:x params password=s3cret ip=10.0.0.1\n"
-    result = run_module("crm_config", {"config": text})
-    assert result["failed"]
-    assert "s3cret" not in str(result)
-    assert "ip=10.0.0.1" in result["invocation"]["module_args"]["config"]
+def test_a_secret_in_the_text_is_masked_wherever_it_is_quoted(tmp_path: Path) -> None:
+    text = "primitive f stonith:x params password=s3cret ip=10.0.0.1"
+    task = {
+        "block": [{"pgha.cluster.crm_config": {"config": f"{text}\nnonsense"}}],
+        "rescue": [{"ansible.builtin.debug": {"msg": f"quoted: {text}"}}],
+    }
+    done = play_here(tmp_path, {"hosts": "localhost", "gather_facts": False, "tasks": [task]})
+    assert "quoted: primitive f stonith:x params password=$REDACTED$ ip=10.0.0.1" in done.stdout
 
 
 def _extra(**parameters: str) -> str:
