@@ -32,8 +32,8 @@ def choose_locale() -> None:
 
 
 def hide_dsa_warning() -> None:
-    """Hide a warning with which every playbook would begin: ansible-core imports what cryptography 51 deprecates."""
-    warnings.filterwarnings("ignore", "DSA is deprecated", module=r"ansible\.")
+    """Hide a warning with which every playbook would begin: Ansible imports what cryptography 51 deprecates."""
+    warnings.filterwarnings("ignore", "DSA is deprecated", module=r"ansible(_collections)?\.")
 
 
 def add_pidfd_calls() -> None:
