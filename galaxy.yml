@@ -13,11 +13,11 @@ tags:
   - linux
 repository: https://github.com/pgha/cluster
 dependencies:
-  ansible.posix: ">=1.5.0"
-  community.crypto: ">=2.16.0"
-  community.general: ">=8.0.0"
-  community.postgresql: ">=3.2.0"
-  containers.podman: ">=1.10.0"
+  ansible.posix: ">=2.2.0"
+  community.crypto: ">=3.6.0"
+  community.general: ">=14.1.0"
+  community.postgresql: ">=5.1.0"
+  containers.podman: ">=1.21.0"
 build_ignore:
   - .*
   # What only developers need.

@@ -4,7 +4,7 @@ galaxy_info:
   author: pgha.cluster contributors
   description: Watchdog fencing with diskless sbd
   license: GPL-3.0-or-later
-  min_ansible_version: "2.16"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm, trixie]
