@@ -25,14 +25,17 @@
       register: pgha_backup_order
 
 - name: Take the backup
-  hosts: "{{ [hostvars['localhost']['pgha_backup_order']['node'] | default('pgha_database')] + groups['pgha_backup'] | default([]) }}"
+  hosts: "{{ [__pgha_order.node | default('pgha_database')] + __pgha_order.standbys | default([]) + groups['pgha_backup'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  vars:
+    __pgha_order: "{{ hostvars['localhost']['pgha_backup_order'] | default({}) }}"
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Take the backup
       ansible.builtin.import_tasks: tasks/take_backup.yml
       vars:
-        __pgha_backup_primary: "{{ hostvars['localhost']['pgha_backup_order']['node'] }}"
+        __pgha_backup_primary: "{{ __pgha_order.node }}"
+        __pgha_backup_standbys: "{{ __pgha_order.standbys }}"
         __pgha_backup_kind: "{{ pgha_config.backup_type }}"

@@ -11,6 +11,7 @@ breaking_changes:
 minor_changes:
   - find_transactions - ``pgha_search_limit`` sets the length of each list, a list says what it leaves out, and a line names every table.
 bugfixes:
+  - find_transactions - a table that is dropped right after ``backup.yml`` has its name, also when a standby searches.
   - >-
     restore, pgha_copy_of - a target just before ``DROP DATABASE``, ``DROP TABLESPACE`` or ``setval`` no longer ends with an invalid database,
     missing files or the changed sequence.

@@ -67,6 +67,11 @@ node:
   description: The node.
   returned: success
   type: str
+standbys:
+  description: The streaming standbys that answer and have backups set up.
+  returned: for V(backup)
+  type: list
+  elements: str
 stanzas:
   description: The stanzas of the repositories to use.
   returned: unless the cluster must be installed first
@@ -116,8 +121,11 @@ from ..module_utils.stacks.registry import read_discovered
 
 def _order(params: dict[str, Any], cluster: ClusterState) -> dict[str, Any]:
     operation, wanted, options = params["operation"], params["node"], params["options"]
-    if operation in ("backup", "verify"):
-        return {"node": backup_node(cluster) if operation == "backup" else verify_node(cluster, wanted)}
+    if operation == "backup":
+        standbys = [node.name for node in cluster.nodes if node.is_standby and node.backup]
+        return {"node": backup_node(cluster), "standbys": standbys if cluster.capabilities.streaming else []}
+    if operation == "verify":
+        return {"node": verify_node(cluster, wanted)}
     if operation == "search":
         return {"arguments": search_arguments(options), "node": verify_node(cluster, wanted)}
     before = options.get("restore_before", "")

@@ -22,6 +22,10 @@ def test_a_backup_needs_an_archiving_primary():
     assert "rolling_restart" in check("backup", {"restart_pending": ["archive_mode"]})["msg"]
 
 
+def test_a_backup_names_the_standbys_that_record_the_names_of_the_tables():
+    assert check("backup")["standbys"] == ["n2"]
+
+
 def test_a_standby_verifies_unless_a_node_is_named():
     assert (check("verify")["node"], check("verify", node="n1")["node"]) == ("n2", "n1")
     assert "n9 is not" in check("verify", node="n9")["msg"]
