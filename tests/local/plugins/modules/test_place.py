@@ -113,6 +113,13 @@ def test_a_diff_shows_no_secret_and_entries_can_be_absent_or_left_out(places: Pl
     assert [path.name for path in places.place.iterdir()] == ["key"]
 
 
+def test_a_secret_that_a_validator_quotes_is_masked(places: Places) -> None:
+    done = places.run(places.one("key", content="next password", secret=True, validate="sh -c 'cat %s >&2; exit 1'"))
+    assert done["failed"]
+    assert "$REDACTED$" in str(done)
+    assert "next password" not in str(done)
+
+
 def test_a_certificate_takes_a_second_run_and_is_there_for_the_files_after_it(places: Places) -> None:
     request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.crt"
     subprocess.run(request.split(), cwd=places.place, check=True, capture_output=True)
