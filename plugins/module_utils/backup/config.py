@@ -93,12 +93,16 @@ def stanzas_of(cluster: str, directory: Path = CONFIG_DIRECTORY) -> list[str]:
     return [stanza for stanza in (cluster, cluster + SECOND) if is_configured(stanza, directory)]
 
 
+def config_of(settings: dict[str, Any]) -> BackupConfig:
+    """Parse the settings. Unknown keys are ignored, because a newer release may have written them."""
+    return BackupConfig(**known_fields(BackupConfig, settings | settings.get("instance", {})))
+
+
 def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:
-    """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
+    """Read the settings."""
     path = directory / f"{cluster}.json"
     try:
-        data = json.loads(path.read_text(encoding="utf-8"))
-        return BackupConfig(**known_fields(BackupConfig, data))
+        return config_of(json.loads(path.read_text(encoding="utf-8")))
     except (OSError, ValueError, TypeError) as error:
         raise PghaError(
             f"Backups of {cluster} are not set up on this host: {error}.",
