@@ -15,7 +15,7 @@ VENV := $(CURDIR)/.venv
 COLLECTIONS := $(CURDIR)/.collections
 READY := .venv/.ready
 export PATH := $(VENV)/bin:$(PATH)
-export ANSIBLE_COLLECTIONS_PATH := $(COLLECTIONS)
+export ANSIBLE_COLLECTIONS_PATH := $(COLLECTIONS):$(CURDIR)/tests/collections
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # Ansible needs a UTF-8 locale, and a fresh machine has only this one. tools/site sets it for programs run from .venv by hand.
 export LC_ALL := C.UTF-8
@@ -55,7 +55,7 @@ $(READY): requirements.txt .python-version
 demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|cloud|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
-	$(PLAY) playbooks/lab.yml
+	$(PLAY) tests/lab.yml
 	$(PLAY) playbooks/deploy.yml
 	@echo
 	@echo 'Password:    export PGPASSWORD=$$(cat /var/lib/pgha-lab/$(LAB)/app_password)'
@@ -71,7 +71,7 @@ drill: venv ## Run a failover drill on the demo's cluster; the report is in buil
 
 .PHONY: demo-down
 demo-down: venv ## Remove the demo's lab and its data
-	$(PLAY) playbooks/lab.yml -e lab_state=absent
+	$(PLAY) tests/lab.yml -e lab_state=absent
 	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
@@ -123,12 +123,12 @@ lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the un
 	ruff format --check .
 	cd plugins && lint-imports --no-cache --no-logo ../pyproject.toml
 	yamllint --strict .
-	$(SHELLCHECK) $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
+	$(SHELLCHECK) $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files tests/lab/roles/*/files)
 	ansible-lint --offline --profile production --strict
 
 .PHONY: types
 types: venv ## mypy, strict, on the source
-	MYPYPATH=$(COLLECTIONS):roles/lab/files mypy --no-error-summary
+	MYPYPATH=$(COLLECTIONS):tests/lab/roles/lab/files mypy --no-error-summary
 	MYPYPATH=$(COLLECTIONS) mypy --no-error-summary --python-version $(file < .python-version) tools .collections/ansible_collections/pgha/cluster/tests/runner.py
 
 # One more than the cores, because many tests wait for a process.

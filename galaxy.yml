@@ -17,7 +17,6 @@ dependencies:
   community.crypto: ">=3.6.0"
   community.general: ">=14.1.0"
   community.postgresql: ">=5.1.0"
-  containers.podman: ">=1.21.0"
 build_ignore:
   - .*
   # What only developers need.
@@ -32,8 +31,7 @@ build_ignore:
   - tests
   - tools
   - "*/__pycache__"
-  # The user's own inventories, which are named neither example_* nor lab_*, and secrets in any inventory.
-  - inventories/[!el]*
+  # Every inventory that is not named example_*, and secrets in any inventory.
+  - inventories/[!e]*
   - inventories/e[!x]*
-  - inventories/l[!a]*
   - inventories/*/secrets*

@@ -17,12 +17,19 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build" / "docs"
 CONFIGURATION = ROOT / "docs" / "site"
+PAGES = ("*.md", "*.rst", "docs/**/*.md", "roles/*/README.md", "tests/lab/roles/*/README.md")
 
 NAVIGATION = {
     "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks", "docs/fault-matrix"],
     "Operation": ["docs/tutorial", "docs/installing", "docs/guides/README", "docs/runbooks/README"],
     "Look-up": ["docs/reference/README", "Plugins <collection/index>", "docs/glossary", "Changelog <CHANGELOG>"],
-    "Development": ["CONTRIBUTING", "docs/testing", "docs/stack-operations", "docs/adr/README"],
+    "Development": [
+        "CONTRIBUTING",
+        "docs/testing",
+        "tests/lab/roles/lab/README",
+        "docs/stack-operations",
+        "docs/adr/README",
+    ],
 }
 """The top level of the site. A directory's README adds the pages that its tables link to."""
 
@@ -48,7 +55,7 @@ def children(index: str) -> list[str]:
 
 def stage(root: Path, source: Path) -> None:
     """Copy the pages, and the other files that they link to, and add the navigation."""
-    pages = [*root.glob("*.md"), *root.glob("*.rst"), *root.glob("docs/**/*.md"), *root.glob("roles/*/README.md")]
+    pages = [page for pattern in PAGES for page in root.glob(pattern)]
     for page in pages:
         name, text = page.relative_to(root), page.read_text(encoding="utf-8")
         for target in links(text):

@@ -26,7 +26,8 @@ MIRRORS = ("tests/unit/", "tests/local/")
 UNIT = (*MIRRORS, META)
 SETTINGS = ("conftest.py", "pyproject.toml", "requirements.txt", "ansible.cfg", ".ansible-lint", ".yamllint")
 """Files that can affect any check."""
-TYPED = ("plugins/", "roles/", "tests/runner.py", "tools/")
+LINTED = ("playbooks/", "roles/", "molecule/", "meta/", "tests/lab/roles/", "tests/lab.yml")
+TYPED = ("plugins/", "roles/", "tests/lab/", "tests/runner.py", "tools/")
 SHELL = re.compile(r"^#!.*\b(ba)?sh$|^# shellcheck shell=", re.MULTILINE)
 
 
@@ -132,6 +133,8 @@ class Sources:
                 found |= self.naming("roles/*/templates") if file.suffix == ".j2" else set()
             case ("playbooks", *_):
                 found |= self.below("playbooks")
+            case ("tests", "lab", "roles", *_) if file.suffix != ".md":
+                found |= self.below("lab/roles")
             case ("inventories" | "tests", name, *rest) if rest and file.suffix != ".py":
                 # An inventory, a directory of fixtures, or a data file beside a test.
                 found |= self.naming(name, rest[0]) if file.parts[0] == "tests" else self.naming("inventories", name)
@@ -152,7 +155,7 @@ def steps(changed: Sequence[str], root: Path) -> Iterator[Step]:
     python = [path for path in changed if path.endswith(".py")]
     yaml = [path for path in present if path.endswith((".yml", ".yaml"))]
     yield Step("unit", ["pytest", "-q", "--numprocesses=2", "--dist=loadfile", *unit_tests(changed, Sources(root))])
-    if ansible := [path for path in yaml if path.startswith(("playbooks/", "roles/", "molecule/", "meta/"))]:
+    if ansible := [path for path in yaml if path.startswith(LINTED)]:
         yield Step("ansible-lint", ["ansible-lint", "--offline", "--profile", "production", "--strict", *ansible])
     if any(path.startswith(TYPED) for path in python):
         yield Step("types", ["make", "--silent", "--old-file=venv", "types"])

@@ -9,7 +9,7 @@ from typing import Any
 
 from . import house
 
-YAML = house.files("roles/*.yml", "playbooks/*.yml", "molecule/*.yml")
+YAML = house.files("roles/*.yml", "playbooks/*.yml", "molecule/*.yml", "tests/lab*.yml")
 PYTHON = house.files("*.py")
 TEXT = [path for path in house.files("*") if "tests/fixtures" not in str(path) and path.name != "LICENSE"]
 LICENCE = "SPDX-License-Identifier: GPL-3.0-or-later"

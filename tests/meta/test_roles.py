@@ -11,11 +11,11 @@ import pytest
 
 from . import house
 
-pytestmark = pytest.mark.parametrize("role", house.ROLES)
+pytestmark = pytest.mark.parametrize("role", [*house.ROLES, "lab"])
 
 
 def _role(role: str) -> Path:
-    return house.ROOT / "roles" / role
+    return house.ROOT / ("tests/lab/roles" if role == "lab" else "roles") / role
 
 
 def _defaults(role: str) -> dict[str, Any]:
@@ -81,7 +81,7 @@ def test_the_role_has_galaxy_metadata(role: str) -> None:
 
 def test_the_role_names_no_inventory_group_and_no_lab_variable(role: str) -> None:
     # Only playbooks know groups. A role that can detect the lab would prove nothing about real servers.
-    for path in house.files(f"roles/{role}/tasks", f"roles/{role}/templates", f"roles/{role}/handlers"):
+    for path in house.files(*(str(_role(role) / part) for part in ("tasks", "templates", "handlers"))):
         text = path.read_text(encoding="utf-8")
         assert not re.search(r"groups\[|pgha_database|pgha_vote\b", text), house.name_of(path)
         if role != "lab":

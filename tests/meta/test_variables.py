@@ -53,8 +53,8 @@ def test_no_expression_reads_a_variable_that_the_schema_lacks() -> None:
 
 
 def test_every_variable_is_read_from_the_configuration() -> None:
-    """The lab normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
-    names = "|".join(set(VARIABLES) - {"networks", "secrets_file"})
+    """``pgha_secrets_file`` is resolved per host."""
+    names = "|".join(set(VARIABLES) - {"secrets_file"})
     assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)")
 
 

@@ -8,7 +8,7 @@ import subprocess
 # Its import runs ldconfig, and Ansible's first error would import it in the middle of a test.
 import ansible.utils.display  # noqa: F401
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.lab import gateway, image
+from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils import gateway, image
 
 
 @pytest.fixture(autouse=True)

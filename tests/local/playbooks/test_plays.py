@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 PLAYBOOKS = PROJECT / "playbooks"
-NO_VERBS = ("lab", "validate", "set_up", "set_up_backups")
+NO_VERBS = ("validate", "set_up", "set_up_backups")
 INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
 COMPARE_NOTHING = (
     # They leave the cluster as it is.

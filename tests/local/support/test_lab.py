@@ -97,7 +97,7 @@ def lab(tmp_path: Path, programs: Programs) -> Lab:
 
 
 def test_the_error_for_a_missing_lab_names_the_playbook(tmp_path: Path) -> None:
-    with pytest.raises(LabError, match=r"playbooks/lab\.yml"):
+    with pytest.raises(LabError, match=r"tests/lab\.yml"):
         Lab("demo", tmp_path)
 
 

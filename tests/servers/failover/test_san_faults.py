@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import NETWORK
+from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils.san import NETWORK
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import Fault, each, must_survive
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun

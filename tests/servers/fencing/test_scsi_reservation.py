@@ -10,7 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog
     registrations,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import reservation_key
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import NETWORK
+from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils.san import NETWORK
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster

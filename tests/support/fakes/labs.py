@@ -5,7 +5,7 @@
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, wanted_lab
+from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils.model import Lab, wanted_lab
 
 
 def server(name: str, number: int, prefix: str = "10.78") -> dict[str, Any]:

@@ -104,7 +104,7 @@ class Playbooks:
         return {
             **os.environ,
             "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
-            "ANSIBLE_COLLECTIONS_PATH": str(PROJECT / ".collections"),
+            "ANSIBLE_COLLECTIONS_PATH": f"{PROJECT}/.collections:{PROJECT}/tests/collections",
             "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
             "ANSIBLE_FORCE_COLOR": "0",
             "ANSIBLE_NOCOLOR": "1",

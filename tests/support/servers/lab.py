@@ -321,7 +321,7 @@ class Lab:
         try:
             self.record = json.loads((self.directory / "lab.json").read_text(encoding="utf-8"))
         except FileNotFoundError as missing:
-            raise LabError(f"there is no lab {name} on this machine; playbooks/lab.yml makes it") from missing
+            raise LabError(f"there is no lab {name} on this machine; tests/lab.yml makes it") from missing
         self.servers = {record["name"]: Server(self.directory, record, runner) for record in self.record["servers"]}
 
     def __getitem__(self, name: str) -> Server:

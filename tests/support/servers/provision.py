@@ -36,6 +36,11 @@ PREINSTALLED = {
 """What is in the image of each Debian release. A deploy installs whatever else it needs."""
 
 
+class _LabPlaybook(Playbooks):
+    def reference(self, playbook: str) -> str:
+        return str(PROJECT / "tests" / f"{playbook}.yml")
+
+
 def _hardware(cluster: Cluster, further: Sequence[Path]) -> dict[str, dict[str, Any]]:
     """Return what only the lab needs to know about each host. The lab finds a node's BMC in its fence devices."""
     members = hosts_in(cluster.inventory, further)
@@ -74,7 +79,7 @@ def run_lab(
         if state == "present":
             fcntl.flock(lock, fcntl.LOCK_EX)
         # The inventory comes later, so an addition can describe other hardware.
-        Playbooks(hardware, variables, cluster.inventory, *further).must("lab")
+        _LabPlaybook(hardware, variables, cluster.inventory, *further).must("lab")
 
 
 def fill_in_secrets(cluster: Cluster, bmc_password: str) -> None:

@@ -9,7 +9,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import device
+from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils.san import device
 
 from .lab import Server, wait_until
 

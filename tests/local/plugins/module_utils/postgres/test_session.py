@@ -127,7 +127,7 @@ PYTHON = {
 
 def product(*patterns: str) -> list[Path]:
     found = [path for pattern in patterns for path in PROJECT.glob(pattern) if path.is_file()]
-    return [path for path in found if "lab" not in path.relative_to(PROJECT).parts and path.suffix != ".pyc"]
+    return [path for path in found if path.suffix != ".pyc"]
 
 
 def test_python_connects_through_the_gateway_or_with_its_options() -> None:
