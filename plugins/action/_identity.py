@@ -14,8 +14,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 
-from ..module_utils.common.boundary import system_refused
-from ..module_utils.common.errors import PghaError
+from ..module_utils.common.errors import PghaError, system_refused
 from ..module_utils.common.unknown import Unknown
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.readers import as_in_inventory

@@ -15,8 +15,7 @@ from ansible.template import trust_as_template
 from ansible.utils.vars import load_extra_vars
 
 from ..filter.configuration import KEYS
-from ..module_utils.common.boundary import system_refused
-from ..module_utils.common.errors import PghaError
+from ..module_utils.common.errors import PghaError, system_refused
 from ..module_utils.inventory.schema import INVENTORY, PREFIX, RUN_OPTIONS
 from ..modules import cluster_check
 from ..plugin_utils.controller_checks import ControllerChecks

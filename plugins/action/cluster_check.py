@@ -16,8 +16,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 
-from ..module_utils.common.boundary import system_refused
-from ..module_utils.common.errors import PghaError
+from ..module_utils.common.errors import PghaError, system_refused
 from ..plugin_utils.controller_checks import ControllerChecks
 
 

@@ -14,16 +14,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .errors import PghaError
-
-
-def system_refused(refused: OSError) -> PghaError:
-    """Wrap an unexpected operating system error."""
-    return PghaError(
-        "An operating system call failed.",
-        said=str(refused),
-        next_step="check that the path exists, its permissions, and the free disk space; then run this again",
-    )
+from .errors import PghaError, system_refused
 
 
 def finish(module: AnsibleModule, work: Callable[[], dict[str, Any]]) -> None:

@@ -63,6 +63,15 @@ class PghaError(Exception):
         }
 
 
+def system_refused(refused: OSError) -> PghaError:
+    """Wrap an unexpected operating system error."""
+    return PghaError(
+        "An operating system call failed.",
+        said=str(refused),
+        next_step="check that the path exists, its permissions, and the free disk space; then run this again",
+    )
+
+
 def one_line(error: BaseException, limit: int | None = None) -> str:
     """Return any error, with the output of its command, for a log, the status or an alert."""
     return " ".join(f"{error} {getattr(error, 'said', None) or ''}".split())[:limit]

@@ -16,6 +16,7 @@ from types import ModuleType
 from typing import IO, Any, NoReturn
 
 from ansible.module_utils.testing import patch_module_args
+from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 
 from ..operations.playbooks import PROJECT
 
@@ -39,6 +40,13 @@ def run_module(name: str, arguments: dict[str, Any], *, check_mode: bool = False
     except (IndexError, ValueError) as wrong:
         raise AssertionError(f"{name} gave no result: {text}") from wrong
     return result
+
+
+def run_call(name: str, arguments: dict[str, Any], *, check_mode: bool = False, **context: Any) -> dict[str, Any]:
+    """Call a function as the actions _node and _check do, but in this process. Return its result, even if it failed."""
+    plain = json.loads(json.dumps(arguments, default=os.fspath))
+    result = calls.call(name, plain, {"check_mode": check_mode, "token": "test", **context})
+    return json.loads(json.dumps(result, default=os.fspath))
 
 
 def _run_and_exit(module: ModuleType, arguments: dict[str, Any], output: IO[str]) -> NoReturn:

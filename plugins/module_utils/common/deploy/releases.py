@@ -27,39 +27,6 @@ from ..files import FileSpec, sync, write_atomically
 
 ROOT = Path("/usr/lib/pgha")
 PACKAGE = "pgha"
-NODE_PACKAGES = (
-    "agent",
-    "backup",
-    "common",
-    "control",
-    "corosync",
-    "daemons",
-    "etcd",
-    "fencing",
-    "migrations",
-    "model",
-    "move",
-    "node",
-    "ocf",
-    "pacemaker",
-    "patroni",
-    "postgres",
-    "proxy",
-    "runtime",
-    "site",
-    "stacks",
-    "status",
-    "storage",
-)
-"""The packages of module_utils that programs on a node import."""
-NODE_MODULES = (
-    "operations/__init__",
-    "operations/reasons",
-    "operations/switchover",
-    "upgrade/__init__",
-    "upgrade/places",
-)
-"""What they import from the other packages."""
 LAUNCHER = """\
 #!/usr/bin/python3 -I
 # Installed by pgha.cluster. Runs {module} from the current release.
@@ -80,9 +47,8 @@ Sources = Mapping[str, str]
 
 
 def read_sources(module_utils: Path) -> Sources:
-    """Return the files that a node needs."""
-    paths = [module_utils / f"{name}.py" for name in ("__init__", *NODE_MODULES)]
-    paths += [path for name in NODE_PACKAGES for path in (module_utils / name).rglob("*.py") if path.is_file()]
+    """Return all source files."""
+    paths = [path for path in module_utils.rglob("*.py") if path.is_file()]
     return {str(path.relative_to(module_utils)): path.read_text(encoding="utf-8") for path in paths}
 
 
