@@ -42,3 +42,23 @@ class Capabilities:
     lease: bool = False
     failover_slots: bool = True
     major_upgrade: bool = True
+
+
+# The operator's decision replaces the witness's vote. pgha-agent still requires proof that its peer is off.
+_AGENT = Capabilities(manager="agent", agent=True, failover_needs_quorum=False, manages_auto_conf=True)
+
+CAPABILITIES = {
+    "pacemaker": Capabilities(corosync=True, scalable=True, always_starts_as_standby=True),
+    "keepalived": _AGENT,
+    "vote": _AGENT,
+    "drbd": Capabilities(streaming=False, failover_slots=False, corosync=True),
+    "patroni": Capabilities(
+        manager="patroni",
+        lease=True,
+        scalable=True,
+        always_starts_as_standby=True,
+        failover_slots=False,
+        major_upgrade=False,
+    ),
+}
+"""By stack."""

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
@@ -26,6 +27,15 @@ from .settings import Settings
 from .site import SiteView
 from .vitals import Vitals
 from .wal import Copy
+
+
+class Evidence(enum.Enum):
+    """What a collector may leave out, because it takes too long. No finding follows from its absence."""
+
+    FENCE_DEVICES = enum.auto()
+    """Which nodes have one, and whether it answers. A check that is in the state all the same counts."""
+    STORAGE = enum.auto()
+    """The data directories and the disks, and why a server has stopped."""
 
 
 @dataclass(frozen=True)
@@ -90,7 +100,8 @@ class Rejoin:
 class NodeState:
     """One database node of the inventory.
 
-    :ivar reached: it answered over SSH.
+    :ivar reached: its state was read.
+    :ivar queried: the collector has tried to. If not, only the cluster manager's record of it is known.
     :ivar disk_configured: its copy of the cluster manager's configuration mounts the cluster's disk.
     :ivar manager_running: the cluster manager runs on it.
     :ivar never_joined: this machine was never a member, although the cluster may know its name.
@@ -124,6 +135,12 @@ class NodeState:
     backup: BackupState | None = None
     vitals: Vitals = field(default_factory=Vitals)
     upgrading: bool = False
+    queried: bool = True
+
+    @property
+    def unreachable(self) -> bool:
+        """Whether it was queried, and did not answer."""
+        return self.queried and not self.reached
 
     @property
     def role(self) -> Role:
@@ -184,6 +201,7 @@ class ClusterState:
 
     :ivar stack: the stack's name, for display only.
     :ivar stack_findings: findings that only the adapter can make.
+    :ivar uncollected: what the collector has left out.
     """
 
     stack: str
@@ -193,6 +211,7 @@ class ClusterState:
     manager: ManagerState
     nodes: tuple[NodeState, ...]
     stack_findings: tuple[Finding, ...] = ()
+    uncollected: frozenset[Evidence] = frozenset()
 
     @property
     def primaries(self) -> list[NodeState]:

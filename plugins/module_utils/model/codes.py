@@ -75,7 +75,7 @@ class Code(enum.Enum):
 
     NODE_UNREACHABLE = (Topic.NODES, _PROBLEM, "A node did not respond over SSH.")
     NODE_NOT_A_MEMBER = (Topic.NODES, _PROBLEM, "A node of the inventory has never joined the cluster.")
-    NODE_NOT_JOINED = (Topic.NODES, _PROBLEM, "A reachable node is offline, pending or unknown in the cluster.")
+    NODE_NOT_JOINED = (Topic.NODES, _PROBLEM, "The cluster reports a node as offline, pending or unknown.")
     NODE_OUT_OF_SERVICE = (Topic.NODES, _PROBLEM, "A node is in standby mode or maintenance mode.")
     NODE_WITHOUT_DATA = (Topic.NODES, _PROBLEM, "A member has no data directory.")
     MANAGER_NOT_RUNNING = (Topic.NODES, _PROBLEM, "The cluster manager is not running on a node.")

@@ -9,7 +9,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from .config import Mode
 
 
 class Membership(enum.StrEnum):
@@ -75,6 +78,7 @@ class Member:
     :ivar fenced_before_promotion: its peer powers it off before it promotes itself.
     :ivar failures: recent failures of the service on it.
     :ivar priority: its failover priority; 0 if it is never promoted.
+    :ivar vetoed: a rule of the cluster manager's own keeps it from being promoted now.
     """
 
     name: str
@@ -96,6 +100,7 @@ class Member:
     fenced_before_promotion: bool = False
     failures: tuple[str, ...] = ()
     priority: int = 1
+    vetoed: bool = False
 
     @property
     def online(self) -> bool:
@@ -116,6 +121,17 @@ class Member:
     def has_all_commits(self) -> bool:
         """Whether a current record shows that it has every acknowledged commit."""
         return self.commits is Commits.ALL and self.current
+
+    @property
+    def promotable(self) -> bool:
+        """Whether the cluster manager would promote it, provided that it has the commits."""
+        return self.online and self.current and self.priority > 0 and not self.vetoed
+
+    def has_caught_up(self, mode: Mode) -> bool:
+        """Return whether the record shows all the commits that a replication mode promises."""
+        if mode is Mode.ASYNC:
+            return self.commits not in (Commits.BEHIND, Commits.UNKNOWN)
+        return self.commits in (Commits.ALL, Commits.QUORUM)
 
 
 @dataclass(frozen=True)
@@ -144,6 +160,8 @@ class ManagerState:
     :ivar fencing_failed: the nodes with a failed fencing action.
     :ivar failures: failed operations that it still lists, for display.
     :ivar resources: the names of what it is configured to run.
+    :ivar etcd: whether each member of etcd is in a quorum; likewise ``zookeeper``.
+    :ivar etcd_problems: why a node cannot use the etcd key, by node.
     """
 
     running: bool = False
@@ -159,6 +177,14 @@ class ManagerState:
     fencing_failed: frozenset[str] = frozenset()
     failures: tuple[str, ...] = ()
     resources: tuple[str, ...] = ()
+    etcd: Mapping[str, bool] = field(default_factory=dict)
+    zookeeper: Mapping[str, bool] = field(default_factory=dict)
+    etcd_problems: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def paused(self) -> bool:
+        """Whether the operator has suspended failover, for the cluster or for a node."""
+        return self.maintenance or any(one.membership is Membership.MAINTENANCE for one in self.members)
 
     @property
     def connected(self) -> list[str]:

@@ -8,12 +8,9 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 PROMOTION, RESTART, REBOOT, REJOIN = "promotion", "restart", "reboot", "rejoin"
-Obstacles = Mapping[str, Iterable[Mapping[str, str]]]
-"""As plain data, by node."""
 
 
 class Obstacle(NamedTuple):
@@ -35,11 +32,3 @@ class Obstacle(NamedTuple):
     def with_fix(self, node: str) -> str:
         """Return that, and what to do."""
         return f"{self.describe(node)}. To fix it, {self.fix or 'run the deploy playbook'}"
-
-
-def able(candidates: Iterable[str], primary: str, obstacles: Obstacles) -> list[str]:
-    """Return the candidates to which a failover would work. That includes the way back for the old primary."""
-    failing = {name: {one["operation"] for one in found} for name, found in obstacles.items()}
-    if REJOIN in failing.get(primary, ()):
-        return []
-    return [name for name in candidates if not failing.get(name, set()) & {PROMOTION, REJOIN}]

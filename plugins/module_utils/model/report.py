@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from .manager import Member, Votes
 
@@ -30,15 +31,16 @@ class AgentState:
     :ivar hardware: the identity of this machine.
     :ivar decision: its last decision, with the reason.
     :ivar etcd: whether each of its ``members`` has a quorum, and the ``problem`` of its key; empty without etcd.
+    :ivar fence_device_answers: the result of its routine check of the peer's fence devices; None without one.
     """
 
     notes: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     hardware: str = ""
-    fencing_enabled: bool = False
     fence_delay_seconds: float = 0
     fence_action: FenceAction | None = None
     decision: Mapping[str, object] = field(default_factory=dict)
-    etcd: Mapping[str, object] = field(default_factory=dict)
+    etcd: Mapping[str, Any] = field(default_factory=dict)
+    fence_device_answers: bool | None = None
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,7 @@ class ManagerReport:
 
     :ivar own: what the node has on record about itself, which is known even if its cluster manager does not run.
     :ivar members: all nodes, if it runs.
+    :ivar fencing_enabled: it has fence devices or a watchdog.
     """
 
     own: Member
@@ -56,3 +59,4 @@ class ManagerReport:
     members: tuple[Member, ...] = ()
     maintenance: bool = False
     agent: AgentState | None = None
+    fencing_enabled: bool = False

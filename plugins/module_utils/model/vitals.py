@@ -110,6 +110,10 @@ class Vitals:
         """Whether the node is known to have damaged data."""
         return bool(self.damage or self.checksum_failures)
 
+    def would_fail(self, *operations: str) -> bool:
+        """Return whether the rehearsal has found an obstacle to one of these."""
+        return any(one["operation"] in operations for one in self.obstacles)
+
     def quote(self, topic: str) -> str:
         """Return what the server log says, for the end of a message."""
         return f"; its server log says: {self.logged[topic]}" if topic in self.logged else ""

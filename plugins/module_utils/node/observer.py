@@ -22,11 +22,11 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ..backup import health as backup_health
+from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.settings_file import known_fields
 from ..common.unknown import Unknown
 from ..model.backups import BackupState
-from ..model.rehearsal import Obstacles, able
 from ..model.site import SiteView
 from ..model.vitals import Vitals
 from ..postgres.gateway import Session
@@ -59,6 +59,7 @@ from .state.snapshot import (
     ServiceView,
     Snapshot,
 )
+from .state.verdict import with_verdict
 from .subscriber import Subscriber
 
 LOG = alerts.LOG
@@ -102,16 +103,6 @@ def load_memory(path: Path) -> Memory:
     """Read what was reported before a restart."""
     stored = records.read_object(path)
     return Memory() if isinstance(stored, Unknown) else Memory(**known_fields(Memory, stored))
-
-
-def is_redundant(
-    manager: ManagerView, service: ServiceView, obstacles: Obstacles | None = None, *, streaming: bool
-) -> bool:
-    """Return whether a node could take over. A primary sees the loss of a standby before the cluster manager does."""
-    candidates = set(manager.candidates) if manager.primary and not manager.paused else set()
-    if streaming and service.state == PRIMARY:
-        candidates &= {one["name"] for one in service.replicas if one["state"] == "streaming"}
-    return bool(able(candidates, manager.primary, obstacles or {}))
 
 
 class Observer:
@@ -388,6 +379,18 @@ class Observer:
             self._memory = text
             self.workers["records"].wake()
 
+    def _judged(self, state: Snapshot, view: ManagerView, obstacles: dict[str, list[dict[str, str]]]) -> Snapshot:
+        """Add the verdict. The load balancers need the role even if that fails."""
+        # A failure is remembered until its node joins again, which one that has stayed a member never does.
+        fencing = {name: result for name, result in state.manager.fencing.items() if view.members.get(name) != "online"}
+        current = replace(state, manager=replace(view, fencing=fencing | view.fencing))
+        with self._logged("verdict"):
+            try:
+                return replace(with_verdict(self._config, current, obstacles), manager=state.manager)
+            except Exception as error:
+                raise PghaError(f"The state cannot be assessed: {error!r}.") from error
+        return state
+
     def step(self) -> None:
         """Publish what the workers have found, and report its events."""
         config, memory, now = self._config, self._detector.memory, self._clock()
@@ -409,14 +412,13 @@ class Observer:
         if reports and len(self._rejoins) > 1:
             self._rejoins.popleft()
         obstacles = self.rehearsal.obstacles
-        self._state = state = Snapshot(
+        state = Snapshot(
             config.cluster,
             config.name,
             config.stack,
             manager=replace(view, fencing={**memory.fencing, **view.fencing}),
             service=seen,
             rejoin=self._rejoins[0],
-            redundant=is_redundant(view, seen, obstacles, streaming=config.streaming),
             events=memory.counts,
             backup=self._backup,
             vitals=replace(
@@ -430,6 +432,7 @@ class Observer:
             unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
             valid_until=now + POLL_SECONDS + config.tolerance,
         )
+        self._state = state = self._judged(state, view, obstacles)
         # First, because the load balancers wait for it.
         records.publish(self._run_directory / "state.json", state.as_json())
         if self._of_chores.hinted((state.role, _shape(seen))):

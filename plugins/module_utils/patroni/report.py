@@ -8,7 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -55,6 +55,7 @@ def _member(name: str, role: str, *, streams: bool) -> Member:
         claims_primary=role == LEADER,
         commits=Commits.ALL if role in (LEADER, SYNCHRONOUS) else behind,
         streaming=streams,
+        vetoed=not streams,
     )
 
 
@@ -62,14 +63,16 @@ def _stored(name: str, *, verified: bool) -> Member:
     return Member(name, has_record=True, admission=Admission.VERIFIED if verified else Admission.NONE)
 
 
-def report_of(gateway: Gateway, own: Facts, cluster: Facts, leader: Facts, *, verified: bool) -> ManagerReport:
+def report_of(
+    gateway: Gateway, own: Facts, cluster: Facts, streaming: Collection[str], *, verified: bool
+) -> ManagerReport:
     """Combine the answers, each of which is empty if there was none.
 
     :param own: this member's ``/patroni``.
     :param cluster: ZooKeeper's state.
-    :param leader: the leader's ``/patroni``.
+    :param streaming: the standbys that stream from the leader.
     """
-    roles, streaming = roles_of(cluster), streaming_from(leader)
+    roles = roles_of(cluster)
     # Without ZooKeeper, nothing is known about the others' leases.
     members = {name: Member(name, Membership.OFFLINE if roles else Membership.PENDING) for name in gateway.nodes}
     if not roles:
@@ -111,7 +114,7 @@ def look(name: str) -> Observed:
         cluster = Store(gateway).read() if own else {}
         holder = leader_of(cluster)
         leader = own if holder == name else gateway.get("/patroni", holder) if holder else {}
-        report = report_of(gateway, own, cluster, leader, verified=VERIFIED.exists())
+        report = report_of(gateway, own, cluster, streaming_from(leader), verified=VERIFIED.exists())
         return Observed(
             report, cluster.get("configuration", {}), dict(zip(gateway.zookeeper, serving, strict=True)), etcd.result()
         )

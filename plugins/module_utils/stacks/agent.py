@@ -8,15 +8,9 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from ..model.capabilities import Capabilities
-from ..model.cluster import ClusterState
-from ..model.findings import Finding
 from ..model.manager import Member
-from . import etcd
-from .advice import KEEPALIVED, VOTE
 from .inventory_rules.agent import KeepalivedRules, VoteRules
 from .manager_report import ManagerReportStack
 from .node_facts import Facts
@@ -24,9 +18,6 @@ from .node_facts import Facts
 
 class AgentStack(ManagerReportStack):
     """pgha-agent decides on failover between two nodes."""
-
-    # The operator's decision replaces the witness's vote. The agent still requires proof that its peer is off.
-    capabilities = Capabilities(manager="agent", agent=True, failover_needs_quorum=False, manages_auto_conf=True)
 
     def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
         """Add what only pgha-agent reports."""
@@ -43,7 +34,6 @@ class KeepalivedStack(AgentStack):
     """VRRP and the ping targets are the witness, and keepalived moves the VIPs."""
 
     name = "keepalived"
-    advice = KEEPALIVED
     inventory_rules = KeepalivedRules()
 
 
@@ -51,9 +41,4 @@ class VoteStack(AgentStack):
     """A third host is the witness, and pgha-agent moves the VIPs."""
 
     name = "vote"
-    advice = VOTE
     inventory_rules = VoteRules()
-
-    def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterable[Finding]:
-        """Report on etcd."""
-        return etcd.findings(cluster.config, own_reports)

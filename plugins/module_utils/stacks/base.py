@@ -12,8 +12,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..model.advice import Advice
-from ..model.capabilities import Capabilities
+from ..model.advice import ADVICE, Advice
+from ..model.capabilities import CAPABILITIES, Capabilities
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.manager import ManagerState
@@ -29,9 +29,17 @@ class Stack(ABC):
     """
 
     name: str
-    capabilities: Capabilities
-    advice: Advice
     inventory_rules: InventoryRules
+
+    @property
+    def capabilities(self) -> Capabilities:
+        """What it can do."""
+        return CAPABILITIES[self.name]
+
+    @property
+    def advice(self) -> Advice:
+        """The commands that it advises."""
+        return ADVICE[self.name]
 
     @abstractmethod
     def observed(self, answers: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:

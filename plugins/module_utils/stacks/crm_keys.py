@@ -48,10 +48,10 @@ def _node(member: Member) -> dict[str, Any]:
     return {"name": member.name, "id": member.name, "online": member.connected, **flags, "shutdown": False, "dc": False}
 
 
-def _of_agent(agent: AgentState, *, running: bool) -> dict[str, Any]:
+def _of_agent(agent: AgentState, *, running: bool, fencing: bool) -> dict[str, Any]:
     action = agent.fence_action
     properties = {
-        "stonith-enabled": "true" if agent.fencing_enabled else "false",
+        "stonith-enabled": "true" if fencing else "false",
         "priority-fencing-delay": f"{round(agent.fence_delay_seconds * 1000)}ms",
     }
     return {
@@ -83,5 +83,5 @@ def crm_keys(report: ManagerReport) -> dict[str, Any]:
         "promoted": [member.name for member in report.members if member.promoted],
         "synchronous": [member.name for member in report.members if member.streaming and member.has_all_commits],
         "properties": {"maintenance-mode": "true" if report.maintenance else "false"},
-        **(_of_agent(report.agent, running=report.running) if report.agent else {}),
+        **(_of_agent(report.agent, running=report.running, fencing=report.fencing_enabled) if report.agent else {}),
     }

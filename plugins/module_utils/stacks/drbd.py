@@ -12,13 +12,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..model.capabilities import Capabilities
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.findings import Finding
 from ..model.manager import Member
 from . import disk_findings, disk_preconditions, pacemaker_cib
-from .advice import PACEMAKER
 from .disk_replication import fence_constraint, with_disk_roles
 from .inventory_rules.corosync import DrbdRules
 from .manager_report import ManagerReportStack, best_report
@@ -30,8 +28,6 @@ class DrbdStack(ManagerReportStack):
     """Pacemaker mounts a DRBD device or a shared disk on one of two nodes, and starts the service there."""
 
     name = "drbd"
-    capabilities = Capabilities(streaming=False, failover_slots=False, corosync=True)
-    advice = PACEMAKER
     inventory_rules = DrbdRules()
 
     def observed(self, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:

@@ -8,11 +8,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
-from ..model.codes import Code
-from ..model.config import ClusterConfig
-from ..model.findings import Finding
 from .node_facts import Facts
 
 
@@ -24,22 +21,3 @@ def in_quorum(seen: Sequence[Mapping[str, bool]]) -> dict[str, bool]:
 def members_of(report: Facts) -> Mapping[str, bool]:
     """Return one node's view of the members; empty without etcd."""
     return dict((report.get("etcd") or {}).get("members") or {})
-
-
-def findings(config: ClusterConfig, reports: Mapping[str, Facts]) -> Iterator[Finding]:
-    """Report the members without a quorum, and the nodes that could not use the key."""
-    for name, serves in in_quorum([members_of(one) for one in reports.values()]).items():
-        if not serves:
-            yield Finding(
-                Code.ETCD_NOT_SERVING,
-                f"etcd on {name} is down, unreachable or without quorum",
-                f"check that {name} is up, and on it: systemctl status pgha-etcd-{config.name}. If it has lost its "
-                f"data, {config.play('deploy')} replaces the member",
-            )
-    for name, report in reports.items():
-        if problem := (report.get("etcd") or {}).get("problem"):
-            yield Finding(
-                Code.ETCD_CANNOT_DECIDE,
-                f"if a node is lost now, writes stop, because {name} cannot use etcd: {problem}",
-                "restore the quorum of etcd; the nodes enrol a new key once both run",
-            )

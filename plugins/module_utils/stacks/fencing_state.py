@@ -13,9 +13,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..fencing.check import Target
-from ..model.advice import Advice
+from ..model.advice import AGENT, PACEMAKER, Advice
 from ..pacemaker.model import Monitor
-from .advice import AGENT, PACEMAKER
 
 
 @dataclass(frozen=True)

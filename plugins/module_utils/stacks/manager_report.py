@@ -19,6 +19,7 @@ from ..model.codes import Code
 from ..model.config import ClusterConfig
 from ..model.findings import Finding
 from ..model.manager import Admission, Commits, ManagerState, Member, Membership, Votes
+from . import etcd
 from .base import Stack
 from .node_facts import Facts, read_node
 
@@ -218,6 +219,11 @@ class ManagerReportStack(Stack):
                 f"{one.get('when') or '?'}: {one.get('reason') or one.get('status') or 'no reason given'}"
                 for one in report.get("failures") or ()
             ),
+            etcd=etcd.in_quorum([etcd.members_of(one) for one in reports.values()]),
+            zookeeper=etcd.in_quorum([one.get("zookeeper") or {} for one in reports.values()]),
+            etcd_problems={
+                name: why for name, one in reports.items() if (why := (one.get("etcd") or {}).get("problem"))
+            },
         )
         cluster = self.cluster(config, manager, [self._reported_node(one, report) for one in servers])
         findings = (*self.findings(cluster, report, reports), *_drift(list(reports.values()), config))

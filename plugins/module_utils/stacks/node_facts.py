@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..common.settings_file import known_fields
 from ..common.verdict import Value
 from ..fencing.check import WRONG_TARGET_CODES
 from ..model.backups import BackupState
@@ -29,7 +30,8 @@ from ..model.service import (
 from ..model.settings import Assignment, Origin, Settings
 from ..model.vitals import Vitals
 from ..model.wal import Position, Wal
-from ..node.rejoin import plan
+from ..node.state.snapshot import RejoinView
+from ..node.state.verdict import rejoin_of
 from ..postgres.model import HALF_REWOUND, REPLAYS, UPDATE, Lsn, State
 from ..postgres.wal.wal_extent import Extent
 from .disks import read_disk
@@ -170,10 +172,9 @@ def _fence_check(check: Facts) -> FenceCheck:
 
 
 def _rejoin(rejoin: Facts) -> Rejoin | None:
-    state, reason = rejoin.get("state"), str(rejoin.get("reason"))
-    if state not in (plan.PENDING, plan.RUNNING, plan.FAILED, plan.WAITING) or rejoin.get("manual"):
-        return None
-    return Rejoin(needs_operator=state == plan.WAITING, text=reason if state == plan.WAITING else f"{state}, {reason}")
+    """With ``pgha_rejoin: manual``, the cause of the stop says more than that the rejoin waits."""
+    view = RejoinView(**known_fields(RejoinView, rejoin))
+    return None if view.manual else rejoin_of(view)
 
 
 def read_node(server: Facts, member: Member) -> NodeState:

@@ -12,7 +12,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..model.capabilities import Capabilities
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.config import ClusterConfig
@@ -22,7 +21,6 @@ from ..model.replication import Slot
 from ..model.service import Role
 from ..patroni.settings import differences, slot_of
 from . import etcd
-from .advice import PATRONI
 from .inventory_rules.patroni import PatroniRules
 from .manager_report import ManagerReportStack
 from .node_facts import Facts
@@ -55,15 +53,6 @@ class PatroniStack(ManagerReportStack):
     """Patroni promotes the member that holds the leader lease in ZooKeeper."""
 
     name = "patroni"
-    capabilities = Capabilities(
-        manager="patroni",
-        lease=True,
-        scalable=True,
-        always_starts_as_standby=True,
-        failover_slots=False,
-        major_upgrade=False,
-    )
-    advice = PATRONI
     inventory_rules = PatroniRules()
 
     def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
@@ -83,15 +72,7 @@ class PatroniStack(ManagerReportStack):
         ]
 
     def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
-        """Report on the ensemble and the dynamic configuration."""
-        yield from etcd.findings(cluster.config, own_reports)
-        zookeeper = etcd.in_quorum([one.get("zookeeper") or {} for one in own_reports.values()])
-        for name in (name for name, serves in zookeeper.items() if not serves):
-            yield Finding(
-                Code.ZOOKEEPER_NOT_SERVING,
-                f"ZooKeeper on {name} is down, unreachable or without quorum",
-                f"check that {name} is up, and on it: systemctl status pgha-zookeeper",
-            )
+        """Report on the dynamic configuration."""
         for text in differences(report["configuration"], cluster.config.mode) if report.get("configuration") else ():
             undo = f"{cluster.config.play('reload')} undoes the drift"
             yield Finding(Code.CONFIGURATION_DRIFT, f"drift: in Patroni's dynamic configuration, {text}", undo)

@@ -55,8 +55,17 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     damaged = max(one.damaged_node for one in state.repositories)
     first = vitals.repair(cluster, damaged) if damaged else play("verify_data")
     actions[Code.BACKUP_DAMAGED] = f"{first}; then {play('backup')} -e pgha_backup_type=full"
-    for one in (*state.problems(), *state.verification_problems()):
+    # Only the primary checks the repository regularly, and any node may have verified a backup.
+    all_queried = all(node.queried for node in cluster.nodes)
+    problems = state.problems() if all_queried or cluster.primaries else ()
+    for one in (*problems, *state.verification_problems()):
         yield replace(one, action=actions.get(one.code, repair))
+    if all_queried:
+        yield from _unverified(cluster, state)
+
+
+def _unverified(cluster: ClusterState, state: BackupState) -> Iterator[Finding]:
+    play = cluster.config.play
     for where, own in zip(("", OF_SECOND), state.repositories, strict=False):
         unverified = (own.oldest_age if own.verified_age is None else own.verified_age) or 0
         if own.max_verified_age and unverified > own.max_verified_age:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ..common.verdict import Value
-from ..model.cluster import ClusterState, FenceCheck, FenceReason, NodeState
+from ..model.cluster import ClusterState, Evidence, FenceCheck, FenceReason, NodeState
 from ..model.codes import Code, Topic
 from ..model.config import Mode
 from ..model.findings import Finding
@@ -112,7 +112,8 @@ def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report fence devices that are missing or do not work, and fencing that is in progress."""
     for node in () if cluster.capabilities.lease else cluster.nodes:
-        yield from _devices(cluster, node.name)
+        if Evidence.FENCE_DEVICES not in cluster.uncollected or _check_of_devices(cluster, node.name):
+            yield from _devices(cluster, node.name)
     if cluster.config.accept_split_brain:
         message = "pgha_accept_split_brain is true: after a network partition two nodes may accept writes"
         yield Finding(Code.SPLIT_BRAIN_ACCEPTED, message)

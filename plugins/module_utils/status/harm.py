@@ -86,7 +86,8 @@ def harm(before: Status, after: Status) -> list[Finding]:
     else:
         counted = WRITES - known
         were_up = not known & (NODE_DOWN | NODE_ON_ITS_WAY)
-        if (were_up and Code.NOT_REDUNDANT not in known) or (before.redundant and not after.redundant):
+        lost_redundancy = before.redundant and not (after.redundant or after.cluster.manager.paused)
+        if (were_up and Code.NOT_REDUNDANT not in known) or lost_redundancy:
             counted |= NODE_DOWN
         if were_up and not known & VOTE_LOST:
             counted |= VOTE_LOST

@@ -25,8 +25,53 @@ def upgrade(cluster: ClusterState) -> Iterator[Finding]:
         )
 
 
+def _promotion_guard(cluster: ClusterState) -> Iterator[Finding]:
+    """Report the nodes that are not promoted because their data status may be stale."""
+    if not cluster.manager.quorum:
+        return
+    connected = [node.member for node in cluster.nodes if node.member.connected]
+    for name in (member.name for member in connected if not member.current):
+        if 2 * len(connected) > len(cluster.nodes):
+            yield Finding(
+                Code.PROMOTION_GUARD_PENDING,
+                f"{name} would not be promoted: pgha-guard has not set pgha-current on it",
+                f"on {name}: systemctl status pgha-guard; right after a boot, check again",
+            )
+        else:
+            yield Finding(
+                Code.CIB_POSSIBLY_STALE,
+                f"{name} has not rejoined its peers since its restart, so its CIB may be stale and it may lack "
+                "commits. Promotion is blocked (pgha-current is not set)",
+                cluster.config.last_resort(name),
+            )
+
+
+def _stores(cluster: ClusterState) -> Iterator[Finding]:
+    """Report the members of etcd or ZooKeeper without a quorum, and the nodes that cannot use the etcd key."""
+    config, manager = cluster.config, cluster.manager
+    for name in (name for name, serves in manager.etcd.items() if not serves):
+        yield Finding(
+            Code.ETCD_NOT_SERVING,
+            f"etcd on {name} is down, unreachable or without quorum",
+            f"check that {name} is up, and on it: systemctl status pgha-etcd-{config.name}. If it has lost its "
+            f"data, {config.play('deploy')} replaces the member",
+        )
+    for name, problem in manager.etcd_problems.items():
+        yield Finding(
+            Code.ETCD_CANNOT_DECIDE,
+            f"if a node is lost now, writes stop, because {name} cannot use etcd: {problem}",
+            "restore the quorum of etcd; the nodes enrol a new key once both run",
+        )
+    for name in (name for name, serves in manager.zookeeper.items() if not serves):
+        yield Finding(
+            Code.ZOOKEEPER_NOT_SERVING,
+            f"ZooKeeper on {name} is down, unreachable or without quorum",
+            f"check that {name} is up, and on it: systemctl status pgha-zookeeper",
+        )
+
+
 def findings(cluster: ClusterState) -> Iterator[Finding]:
-    """Report maintenance mode, and what the adapter has found."""
+    """Report maintenance mode, what the adapter has found, and what would keep it from promoting."""
     if until := cluster.manager.maintenance_until:
         yield Finding(
             Code.SWITCHOVER_IN_PROGRESS,
@@ -39,3 +84,5 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         upgrading = any(node.upgrading for node in cluster.nodes)
         yield Finding(Code.MAINTENANCE_MODE, message, "" if upgrading else cluster.advice.resume)
     yield from cluster.stack_findings_on(Topic.MANAGER)
+    yield from _promotion_guard(cluster)
+    yield from _stores(cluster)

@@ -34,21 +34,30 @@ def _membership_change(cluster: ClusterState, node: NodeState) -> Finding | None
     return None
 
 
+def _recorded(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
+    """Report a member that is not in service. A lost one is a finding about fencing."""
+    state = node.member.membership
+    if node.member.out_of_service:
+        command = cluster.advice.return_to_service.get(state, "").format(name=node.name)
+        yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state} mode", command)
+    elif state in (Membership.OFFLINE, Membership.UNKNOWN, Membership.PENDING):
+        message = f"the cluster reports {node.name} as {state}"
+        if node.reached:
+            message = (
+                f"{node.name} is reachable, but the cluster reports it as {state}: it is partitioned or still joining"
+            )
+        yield Finding(Code.NODE_NOT_JOINED, message)
+
+
 def _manager(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
-    advice, state = cluster.advice, node.member.membership
+    advice = cluster.advice
     if not node.manager_running:
         start = (cluster.config.witness and advice.start_with_witness) or advice.start
         yield Finding(
             Code.MANAGER_NOT_RUNNING, f"{advice.manager} is not running on {node.name}", start.format(name=node.name)
         )
-    elif node.member.out_of_service:
-        command = advice.return_to_service.get(state, "").format(name=node.name)
-        yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state} mode", command)
-    elif state in (Membership.OFFLINE, Membership.UNKNOWN, Membership.PENDING):
-        yield Finding(
-            Code.NODE_NOT_JOINED,
-            f"{node.name} is reachable, but the cluster reports it as {state}: it is partitioned or still joining",
-        )
+    else:
+        yield from _recorded(cluster, node)
 
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
@@ -59,6 +68,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             continue
         if change := _membership_change(cluster, node):
             yield change
+        elif not node.queried:
+            yield from _recorded(cluster, node) if cluster.manager.running else ()
         elif not node.reached:
             # An aborted run has not queried every node, so this does not prove that the node is down.
             yield Finding(

@@ -19,13 +19,12 @@ from ..model.manager import Commits
 def primary_of(cluster: ClusterState) -> NodeState | None:
     """Return the primary, if there is exactly one.
 
-    An unreachable node counts if a cluster manager with quorum reports it as promoted: "no primary" would be wrong.
+    A node that was not read counts if a cluster manager with quorum reports it as promoted.
     """
     candidates = cluster.primaries
     if not candidates and cluster.manager.quorum:
-        candidates = [
-            node for node in cluster.nodes if not node.reached and node.member.promoted and node.member.online
-        ]
+        unread = (node for node in cluster.nodes if not node.reached and node.member.promoted)
+        candidates = [node for node in unread if node.member.online or (node.member.connected and not node.queried)]
     return candidates[0] if len(candidates) == 1 else None
 
 
@@ -41,7 +40,7 @@ def _last_resorts(cluster: ClusterState) -> str:
 
 def findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
     """Report anything but a single, reachable primary."""
-    unreachable = [node.name for node in cluster.nodes if not node.reached]
+    unreachable = [node.name for node in cluster.nodes if node.unreachable]
     if len(cluster.primaries) > 1:
         names = " and ".join(node.name for node in cluster.primaries)
         yield Finding(
@@ -51,12 +50,15 @@ def findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Findi
             f"if a second status run confirms it (a switchover can look like this once): {cluster.advice.stop_primary}",
         )
     elif primary:
-        if not primary.reached:
+        if primary.unreachable:
             yield Finding(
                 Code.PRIMARY_UNREACHABLE,
                 f"{cluster.advice.manager} reports {primary.name} as primary, but {primary.name} is unreachable over "
                 "SSH: writes and replication were not verified",
             )
+    elif not all(node.queried for node in cluster.nodes):
+        if cluster.manager.running:
+            yield Finding(Code.NO_PRIMARY, "there is no primary")
     elif len(unreachable) < len(cluster.nodes):
         message = "no node accepts writes"
         if unreachable:

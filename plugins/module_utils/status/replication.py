@@ -11,12 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..model.advice import RECHECK
-from ..model.cluster import ClusterState, NodeState
+from ..model.cluster import ClusterState, Evidence, NodeState
 from ..model.codes import Code
 from ..model.config import Mode
 from ..model.findings import Finding
-from ..model.manager import Commits
-from ..model.rehearsal import able
+from ..model.rehearsal import PROMOTION, REJOIN
 from .fencing import cannot_be_fenced
 from .stopped_nodes import needs_manual_failover
 
@@ -51,48 +50,75 @@ def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
         yield Finding(Code.STANDBY_CATCHING_UP, f"{node.name} is catching up and cannot take over yet")
 
 
-def _protecting_standbys(cluster: ClusterState) -> list[NodeState]:
-    """Return the synchronous standbys, or in async mode all standbys."""
+def _replicas_were_read(cluster: ClusterState, primary: NodeState) -> bool:
+    return primary.queried and (cluster.capabilities.streaming or Evidence.STORAGE not in cluster.uncollected)
+
+
+def _protecting_standbys(cluster: ClusterState, primary: NodeState) -> list[NodeState]:
+    """Return the synchronous standbys, or in async mode all standbys.
+
+    The primary sees the loss of one before the cluster manager does, whose record serves where that was not read.
+    """
+    if not _replicas_were_read(cluster, primary):
+        recorded = (node for node in cluster.others(primary.name) if node.member.streaming)
+        return [node for node in recorded if node.replication.streaming or not node.queried]
     replicas = ((node, cluster.replica(node.name)) for node in cluster.nodes)
     any_will_do = cluster.config.mode is Mode.ASYNC
     return [node for node, replica in replicas if replica.synchronous or (any_will_do and replica.asynchronous)]
 
 
-def _candidates(cluster: ClusterState) -> list[str]:
+def _complete_standbys(cluster: ClusterState, primary: NodeState) -> list[NodeState]:
     """Return the standbys that have all the commits that the replication mode promises.
 
     PostgreSQL reports a standby as synchronous as soon as commits start to wait for it, when it may still be minutes
-    behind. The cluster manager records that only once it has caught up, and promotes by that record.
+    behind. The cluster manager records that only once it has caught up, and promotes by that record. A disk shows it
+    itself.
     """
-    lacking = {Commits.BEHIND}
-    if cluster.config.mode is not Mode.ASYNC:
-        lacking |= {Commits.ASYNCHRONOUS, Commits.CANDIDATE}
     return [
-        node.name
-        for node in _protecting_standbys(cluster)
-        if node.member.commits not in lacking and node.member.priority
+        node
+        for node in _protecting_standbys(cluster, primary)
+        if (node.disk or node.member.has_caught_up(cluster.config.mode)) and not cluster.replica(node.name).catching_up
     ]
 
 
 def is_redundant(cluster: ClusterState, primary: NodeState) -> bool:
-    """Return whether one of them could take over. Another finding says why it could not."""
-    obstacles = {node.name: node.vitals.obstacles for node in cluster.nodes}
-    # A standby that streams has been started since its failure. On a passive node nothing has been tried.
-    failed = {node.name for node in cluster.nodes if node.member.failures and not cluster.capabilities.streaming}
-    candidates = [name for name in _candidates(cluster) if name not in failed]
-    return bool(able(candidates, primary.name, obstacles)) and not cannot_be_fenced(cluster, primary)
+    """Return whether a standby could take over now, and the primary could then rejoin. A finding says why not."""
+    if cluster.manager.paused or not cluster.manager.quorum:
+        return False
+    if cannot_be_fenced(cluster, primary) or primary.vitals.would_fail(REJOIN):
+        return False
+    return any(
+        node.member.promotable
+        and not node.vitals.would_fail(PROMOTION, REJOIN)
+        # A standby that streams has been started since its failure. On a passive node nothing has been tried.
+        and (cluster.capabilities.streaming or not node.member.failures)
+        for node in _complete_standbys(cluster, primary)
+    )
+
+
+def _without_successor(cluster: ClusterState, primary: NodeState) -> str:
+    """Return why no standby would be promoted; empty if one would, or if maintenance mode or quorum explains it."""
+    complete = [node.member for node in _complete_standbys(cluster, primary)]
+    if not any(member.priority for member in complete):
+        excluded = [node.name for node in _protecting_standbys(cluster, primary) if not node.member.priority]
+        if excluded:
+            return f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
+        return f"{primary.name} is the only node with the latest commits"
+    if cluster.manager.paused or not cluster.manager.quorum or any(member.promotable for member in complete):
+        return ""
+    return f"{cluster.advice.manager} would not promote {' or '.join(member.name for member in complete)} now"
 
 
 def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     """Report lost redundancy, and writes that are blocked for lack of a standby."""
+    if not primary.unreachable and (cause := _without_successor(cluster, primary)):
+        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {cause}")
+    if _replicas_were_read(cluster, primary) and not _protecting_standbys(cluster, primary):
+        yield from _without_standby(cluster, primary)
+
+
+def _without_standby(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     name, strict = primary.name, cluster.config.mode is Mode.STRICT
-    if primary.reached and not _candidates(cluster):
-        excluded = [node.name for node in _protecting_standbys(cluster) if not node.member.priority]
-        cause = f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
-        only = f"{name} is the only node with the latest commits"
-        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {cause if excluded else only}")
-    if _protecting_standbys(cluster):
-        return
     if primary.member.hold_reason:
         # The primary cannot know whether the lost standby has taken over.
         message = f"writes on {name} are blocked: {primary.member.hold_reason}"

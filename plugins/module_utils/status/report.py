@@ -3,6 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Assesses a cluster: its state, its primary, whether it is redundant, and all findings.
 
+Every interface takes its verdict from :func:`assess`: the playbooks, ``pgha why``, and through pgha-observer the
+commands ``pgha status`` and ``pgha check``, the metrics and the health routes. They differ only in what they collect.
+
 Configuration is never taken as proof. A node is primary because PostgreSQL there reports it, and holds a VIP because
 it has the address. Only for an unreachable node is a cluster manager with quorum trusted, and a finding says so.
 
@@ -74,6 +77,8 @@ def _health(cluster: ClusterState, primary: NodeState | None, findings: Sequence
     if len(cluster.primaries) > 1:
         return Health.DANGEROUS
     if not any(node.reached for node in cluster.nodes):
+        return Health.UNKNOWN
+    if primary is None and not cluster.manager.running and not all(node.queried for node in cluster.nodes):
         return Health.UNKNOWN
     if primary is None or not vips.write_vip_reachable(cluster):
         return Health.DOWN

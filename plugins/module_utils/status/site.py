@@ -33,7 +33,7 @@ def source_of(cluster: ClusterState) -> str:
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report an incomplete promotion of this cluster or its peer, and the missing nodes of a standby cluster."""
     play = cluster.config.play
-    for node in cluster.nodes:
+    for node in (node for node in cluster.nodes if node.queried):
         if node.site.phase in _PROMOTING:
             message = f"the promotion of {node.name} is in progress, or was interrupted"
             yield Finding(Code.PROMOTION_INCOMPLETE, message, f"if it has ended: {play('promote_cluster')}")
@@ -41,7 +41,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             back = f"to keep this cluster the primary one: {play('rebuild_standby', node.name)}"
             action = f"{back}; or, to hand over: run promote_cluster.yml on {source_of(cluster)}"
             yield Finding(Code.PROMOTION_INCOMPLETE, f"{node.name} has been released by the cluster manager", action)
-        elif cluster.follows and not node.reached:
+        elif cluster.follows and node.unreachable:
             yield Finding(Code.NODE_UNREACHABLE, f"{node.name} is unreachable", f"start {node.name}")
         elif cluster.follows and not node.site.phase.unmanaged:
             yield Finding(Code.NODE_WITHOUT_DATA, f"{node.name} has no copy of the source yet", play("deploy"))

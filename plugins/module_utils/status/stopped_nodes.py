@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..model.advice import RECHECK
-from ..model.cluster import ClusterState, NodeState
+from ..model.cluster import ClusterState, Evidence, NodeState
 from ..model.codes import Code
 from ..model.config import Mode
 from ..model.findings import Finding
@@ -110,8 +110,14 @@ def _stopped(cluster: ClusterState, node: NodeState, rebuild: str) -> Finding:
     return Finding(Code.SERVICE_STOPPED, message + logged, rebuild)
 
 
+def _stopped_for_unknown_cause(node: NodeState) -> Finding:
+    return Finding(Code.SERVICE_STOPPED, f"{node.service.unit or 'PostgreSQL'} is not running on {node.name}")
+
+
 def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
     config, member, name = cluster.config, node.member, node.name
+    if Evidence.STORAGE in cluster.uncollected and not member.hold_reason:
+        return _not_answering(node, "", "") if node.role is Role.NOT_ANSWERING else _stopped_for_unknown_cause(node)
     if node.role is Role.NO_DATA and cluster.primaries and cluster.capabilities.streaming:
         # A rebuild is not enough: the directories and the replication password were lost with the old disk.
         return Finding(
@@ -147,7 +153,8 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
 
 def findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     """Report the most likely cause. An inaccessible shared disk is a storage finding, and no rebuild would help."""
-    rejoin = node.rejoin if cluster.primaries else None
+    # A node that was not queried may be the primary.
+    rejoin = node.rejoin if any(other.is_primary or not other.queried for other in cluster.nodes) else None
     if rejoin and not rejoin.needs_operator:
         action = f"{RECHECK}; or, if it persists: {cluster.config.play('rebuild_standby', node.name)}"
         yield Finding(Code.REJOIN_IN_PROGRESS, f"{node.name} is rejoining by itself ({rejoin.text})", action)

@@ -203,7 +203,9 @@ def test_maintenance_mode_pauses_failover_until_it_is_ended(clients: Cluster) ->
         paused = clients.playbooks.must("maintenance", pgha_maintenance=True)
         assert paused.changed
         assert "maintenance mode" in paused.output
-        wait_until(lambda: standby.ssh("pgha check").stdout.startswith("PGHA WARNING - maintenance"), 15, "a warning")
+        wait_until(
+            lambda: re.match("PGHA WARNING - .*maintenance mode", standby.ssh("pgha check").stdout), 15, "a warning"
+        )
         assert health.code(primary, "/primary") == 200
         primary.must("pkill -KILL -o -x postgres")
         must_stay(lambda: clients.roles() == {primary.name: "", standby.name: "standby"}, 8, "nothing is started")

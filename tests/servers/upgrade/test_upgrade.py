@@ -4,6 +4,7 @@
 """A cluster that an earlier release deployed takes a deploy of this tree under load. Needs a lab without a cluster."""
 
 import contextlib
+import re
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -106,7 +107,7 @@ def test_the_upgraded_cluster_has_maintenance_mode_and_heals_in_a_drill(cluster:
     old, since = cluster.primary(), time.time()
     new = cluster.other(old)
     cluster.playbooks.must("maintenance", pgha_maintenance="on")
-    wait_until(lambda: new.ssh("pgha check").stdout.startswith("PGHA WARNING - maintenance"), 15, "a warning")
+    wait_until(lambda: re.match("PGHA WARNING - .*maintenance mode", new.ssh("pgha check").stdout), 15, "a warning")
     cluster.playbooks.must("maintenance", pgha_maintenance="off")
     cluster.wait_healthy()
 

@@ -47,6 +47,7 @@ STATUS: dict[str, Any] = {
     "reach": True,
     "write": True,
     "lag_bytes": 10,
+    "follows": True,
     "redundant": True,
     "arbiter": "alive",
     "fenced": "not asked",
@@ -54,7 +55,7 @@ STATUS: dict[str, Any] = {
     "peer_state": {
         "fresh": True,
         "silent_for": 0.1,
-        "heard": {"role": "standby", "reign": 3, "postgres": "standby"},
+        "heard": {"role": "standby", "reign": 3, "postgres": "standby", "eligible": True},
     },
     "decision": {
         "action": "nothing",

@@ -112,6 +112,8 @@ def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str
     own = _responding(str(status["name"]), status, heard, streaming=streaming)
     own = replace(own, hold_reason=_hold_reason(status))
     peer = _responding(name, heard, status, streaming=streaming) if fresh else Member(name, _silent(status))
+    # The protocol's own conditions for a takeover hold for the pair.
+    own, peer = (replace(member, vetoed=not status.get("redundant")) for member in (own, peer))
     votes = 1 + fresh + (status.get("arbiter") in ("alive", "gone"))
     result = {"under way": "pending", "failed": "failed", "off": "success"}.get(str(status.get("fenced")))
     return ManagerReport(
@@ -121,13 +123,14 @@ def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str
         quorum=votes * 2 > VOTES and (fresh or not status.get("error")),
         votes=Votes(VOTES, votes),
         members=(own, replace(peer, has_record=True, fenced_before_promotion=fencing)),
+        fencing_enabled=fencing,
         agent=AgentState(
             notes or {},
             hardware,
-            fencing_enabled=fencing,
             fence_delay_seconds=status.get("fence_delay_seconds", 0),
             fence_action=FenceAction(name, result) if result else None,
             decision=status.get("decision") or {},
             etcd=status.get("etcd") or {},
+            fence_device_answers={"ok": True, "failed": False}.get(str(status.get("fence_device"))),
         ),
     )

@@ -32,8 +32,11 @@ def lag_bytes(o: Observation) -> int | None:
     return None
 
 
-def redundant(o: Observation) -> bool:
-    """Return whether either node could fail now and the other would have every commit."""
+def takeover_agreed(o: Observation) -> bool:
+    """Return whether the protocol would let the standby take over now: the key ``redundant`` of the status.
+
+    That is only part of the evidence from which :func:`...status.report.assess` calls a cluster redundant.
+    """
     peer_state = o.peer_state
     if peer_state is None or not o.fresh or peer_state.term != o.record.term or o.paused or peer_state.paused:
         return False
@@ -81,14 +84,14 @@ def of_server(record: StateRecord, o: Observation) -> dict[str, Any]:
         "fenced": o.fenced.value,
         "write": holds_write_vip(replace(o, record=record)),
         "lag_bytes": lag_bytes(o),
-        "redundant": redundant(o),
+        "redundant": takeover_agreed(o),
     }
 
 
 def of_etcd(facts: dict[str, Any], o: Observation) -> dict[str, Any]:
     """Return the state of etcd, without which no node could take over."""
     problem = facts["problem"] or ("" if o.record.store else "The nodes have not enrolled it yet.")
-    return {"etcd": {**facts, "problem": problem}, "redundant": redundant(o) and not problem}
+    return {"etcd": {**facts, "problem": problem}, "redundant": takeover_agreed(o) and not problem}
 
 
 def of_peer(peer_state: PeerState | None, o: Observation, silent_for: float) -> dict[str, Any]:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derives a node's view of the cluster, and whether it may rejoin, from one copy of the CIB.
+"""Reads Pacemaker's record of each node, and a node's view of the cluster and of its rejoin from the CIB.
 
-Pure. This module util is private to the collection.
+Pure. The playbooks get the node attributes from ``crm_info``, and pgha-observer from its copy of the CIB.
 """
 
 from __future__ import annotations
@@ -11,9 +11,24 @@ from __future__ import annotations
 import datetime
 import xml.etree.ElementTree as ET
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from ...ocf.core.attributes import ASYNC, CURRENT, DATA_STATUS, NEVER, QUORUM, SCORE, STATUS, SYNC
+from ...model.config import Mode
+from ...model.manager import Admission, Commits, Member, Membership
+from ...model.report import ManagerReport
+from ...ocf.core.attributes import (
+    ASYNC,
+    CURRENT,
+    DATA_STATUS,
+    DISCONNECTED,
+    LATEST,
+    NEVER,
+    PRIORITY,
+    QUORUM,
+    SCORE,
+    STATUS,
+    SYNC,
+)
 from ...pacemaker import parse
 from ...pacemaker.forced_promotion import READY
 from ...pacemaker.maintenance import window_end
@@ -30,6 +45,44 @@ LOWEST_DISK_SCORE = 10
 _MOVE = "configuration/constraints/rsc_location[@id='cli-prefer-service']"
 
 
+_COMMITS = {
+    LATEST: Commits.ALL,
+    SYNC: Commits.ALL,
+    QUORUM: Commits.QUORUM,
+    ASYNC: Commits.ASYNCHRONOUS,
+    "STREAMING|POTENTIAL": Commits.CANDIDATE,
+    DISCONNECTED: Commits.BEHIND,
+}
+_ADMISSION = {"": Admission.NONE, "ready": Admission.VERIFIED}
+
+
+def with_attributes(member: Member, attributes: Mapping[str, str], *, streaming: bool) -> Member:
+    """Add what the node attributes say about a member.
+
+    :param streaming: it runs ``ocf:pgha:pgsql`` and pgha-guard, and not a service on a disk that moves.
+    """
+    data_status, status = attributes.get(DATA_STATUS, ""), attributes.get(STATUS)
+    member = replace(
+        member,
+        has_record=bool(attributes),
+        admission=_ADMISSION.get(attributes.get(READY) or "", Admission.PENDING),
+        commits=_COMMITS.get(data_status, Commits.UNKNOWN),
+        data_status=data_status,
+        streaming=status in ("HS:sync", "HS:async", "HS:potential"),
+        leaving=bool(attributes.get("pgha-leaving")),
+        isolated=attributes.get("connectivity") == "0",
+    )
+    if not streaming:
+        return member
+    priority = str(attributes.get(PRIORITY, ""))
+    return replace(
+        member,
+        current=attributes.get(CURRENT) == "yes",
+        priority=int(priority) if priority.isdecimal() else 1,
+        vetoed=attributes.get(SCORE) == NEVER or status in ("STOP", "PRI") or data_status == LATEST,
+    )
+
+
 @dataclass(frozen=True)
 class _Member:
     attributes: Mapping[str, str]
@@ -41,15 +94,15 @@ class _Member:
         return all(self.state.get(name, "0") not in ("0", "false", "offline") for name in ("in_ccm", "crmd"))
 
     @property
-    def membership(self) -> str:
-        return "online" if self.online else "offline" if self.state.get("expected") == "down" else "lost"
+    def membership(self) -> Membership:
+        if not self.online:
+            return Membership.OFFLINE if self.state.get("expected") == "down" else Membership.LOST
+        if self.has("maintenance"):
+            return Membership.MAINTENANCE
+        return Membership.DRAINED if self.has("standby") else Membership.ONLINE
 
     def has(self, flag: str) -> bool:
         return self.attributes.get(flag, "").lower() in TRUE
-
-    @property
-    def in_service(self) -> bool:
-        return self.online and not self.has("standby") and not self.has("maintenance")
 
     def failures_of(self, resource: str) -> float:
         """Return a resource's fail count, which is infinite after a failed start."""
@@ -86,23 +139,28 @@ def _is_primary(member: _Member, config: NodeConfig) -> bool:
     return member.online and (member.attributes.get(STATUS) == "PRI" if config.streaming else member.runs(*SERVICES))
 
 
-def _could_take_over(member: _Member, cib: ET.Element, config: NodeConfig) -> bool:
-    """Apply the location rules of the CIB."""
-    attributes = member.attributes
-    if not member.in_service or _is_primary(member, config):
-        return False
-    if config.streaming:
-        complete = attributes.get(DATA_STATUS) in ((ASYNC,) if config.mode == "async" else (SYNC, QUORUM))
-        promotable = CURRENT in attributes and attributes.get(SCORE) != NEVER
-        return complete and attributes.get(STATUS, "").startswith("HS:") and promotable
-    if any(map(member.is_banned_for, cib.iterfind("configuration/resources/group[@id='service']/primitive"))):
-        return False
+def _has_current_disk(member: _Member, cib: ET.Element) -> bool:
+    """Return whether DRBD could be promoted there. A shared disk is always current."""
     if cib.find("configuration/resources/clone[@id='disk-clone']") is None:
         return True
     constraints = cib.iterfind("configuration/constraints/rsc_location")
     outdated = any(one.get("id", "").startswith("drbd-fence-by-handler") for one in constraints)
-    score = attributes.get("master-disk", "")
+    score = member.attributes.get("master-disk", "")
     return not outdated and score.isdecimal() and int(score) >= LOWEST_DISK_SCORE
+
+
+def _record(name: str, node: _Member, cib: ET.Element, config: NodeConfig) -> Member:
+    member = Member(name, node.membership, connected=node.online, promoted=_is_primary(node, config))
+    member = with_attributes(member, node.attributes, streaming=config.streaming)
+    if config.streaming:
+        return member
+    current = node.online and _has_current_disk(node, cib)
+    return replace(
+        member,
+        commits=Commits.ALL if current else Commits.BEHIND,
+        streaming=current and not member.promoted,
+        vetoed=any(map(node.is_banned_for, cib.iterfind("configuration/resources/group[@id='service']/primitive"))),
+    )
 
 
 def in_maintenance(cib: ET.Element) -> bool:
@@ -117,22 +175,30 @@ def view_of(cib: ET.Element, config: NodeConfig, now: datetime.datetime) -> Mana
     if own is None or not own.online:
         return ManagerView()
     quorum = cib.get("have-quorum", "") in TRUE
-    primaries = [name for name, one in members.items() if _is_primary(one, config)]
+    records = {name: _record(name, node, cib, config) for name, node in members.items()}
+    report = ManagerReport(
+        records[config.name],
+        running=True,
+        quorum=quorum,
+        members=tuple(records.values()),
+        maintenance=in_maintenance(cib),
+        fencing_enabled=parse.parse_properties(cib).get("stonith-enabled") != "false",
+    )
+    primaries = [one.name for one in report.members if one.promoted]
     # Without quorum, or with a second claim, another node may have been promoted.
     primary = primaries[0] if quorum and len(primaries) == 1 else ""
     standby = own.attributes.get(STATUS, "").startswith("HS:")
     switchover = bool(window_end(cib, now)) or cib.find(_MOVE) is not None
-    return ManagerView(
-        running=True,
+    return ManagerView.of(
+        report,
+        Mode(config.mode),
         quorum=quorum,
-        paused=in_maintenance(cib) or any(one.has("maintenance") for one in members.values()),
+        paused=report.maintenance or any(one.has("maintenance") for one in members.values()),
         switchover=switchover,
         planned=switchover,
         primary=primary,
         role=PRIMARY if primary == config.name else STANDBY if standby else "",
         synchronous=quorum and own.attributes.get(DATA_STATUS) in (SYNC, QUORUM),
-        candidates=[name for name, one in members.items() if quorum and _could_take_over(one, cib, config)],
-        members={name: one.membership for name, one in members.items()},
     )
 
 
@@ -156,7 +222,8 @@ def situation_of(
     if view.primary in ("", config.name) or own.state.get("join") != "member":
         # Only a node that has joined the primary's partition has the current CIB.
         return Situation(needed=True, obstacle="there is no primary to stream from")
-    obstacle = "maintenance mode or standby mode is on" if view.paused or view.switchover or not own.in_service else ""
+    in_service = own.membership is Membership.ONLINE
+    obstacle = "maintenance mode or standby mode is on" if view.paused or view.switchover or not in_service else ""
     vips = [name for name in SOURCE_VIPS if cib.find(f"configuration/resources/primitive[@id='{name}']") is not None]
     if not obstacle and vips and not members[view.primary].runs(vips[0]):
         obstacle = "the primary does not have its VIP yet"

@@ -86,7 +86,8 @@ def _view(row: Row, nodes: list[str]) -> ServiceView:
         STANDBY if row.recovering else PRIMARY,
         lag(row.upstream_end or 0, row.position) if row.streaming else None,
     )
-    return ServiceView(state, row.timeline, str(Lsn(row.position)), row.streaming, own, replicas)
+    synchronous = bool(row.setting) and not row.recovering
+    return ServiceView(state, row.timeline, str(Lsn(row.position)), row.streaming, own, replicas, synchronous)
 
 
 class UnitProbe:

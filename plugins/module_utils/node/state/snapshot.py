@@ -18,12 +18,21 @@ from typing import Any
 
 from ...common.settings_file import known_fields
 from ...model.backups import BackupState
+from ...model.config import Mode
+from ...model.manager import Member, Membership
+from ...model.report import ManagerReport
 from ...model.vitals import Vitals
 from ..config import RUN_DIRECTORY
 
 PATH = RUN_DIRECTORY / "state.json"
 PRIMARY, STANDBY = "primary", "standby"
 STOPPED, STARTING, UNRESPONSIVE = "stopped", "starting or stopping", "not responding"
+
+
+def _presence(member: Member) -> str:
+    if member.connected:
+        return "online"
+    return "lost" if member.membership in (Membership.LOST, Membership.PENDING) else "offline"
 
 
 @dataclass(frozen=True)
@@ -41,6 +50,8 @@ class ManagerView:
     :ivar fencing: the result of the last attempt to fence each absent node: ``fenced`` or ``failed``.
     :ivar etcd: whether each member of etcd has a quorum; empty without etcd.
     :ivar sick: why an absent node was replaced or fenced, if it was sick.
+    :ivar report: the same in the terms of the model; None if it does not run. It is not published, and is left out
+        of comparisons because it holds ages.
     """
 
     running: bool = False
@@ -56,6 +67,15 @@ class ManagerView:
     fencing: dict[str, str] = field(default_factory=dict)
     etcd: dict[str, bool] = field(default_factory=dict)
     sick: dict[str, str] = field(default_factory=dict)
+    report: ManagerReport | None = field(default=None, compare=False, repr=False)
+
+    @classmethod
+    def of(cls, report: ManagerReport, mode: Mode, **rest: Any) -> ManagerView:
+        """Return the view of a cluster manager that runs, with the members and candidates of its report."""
+        standbys = (one for one in report.members if not one.promoted)
+        candidates = [one.name for one in standbys if one.promotable and one.has_caught_up(mode)]
+        members = {one.name: _presence(one) for one in report.members}
+        return cls(running=True, candidates=candidates if report.quorum else [], members=members, report=report, **rest)
 
 
 @dataclass(frozen=True)
@@ -64,6 +84,7 @@ class ServiceView:
 
     :ivar lag_bytes: on a streaming standby, the WAL of the primary that it has not replayed.
     :ivar replicas: on a primary, ``name``, ``state``, ``sync_state`` and ``lag_bytes`` of each standby.
+    :ivar synchronous_replication: on a primary, ``synchronous_standby_names`` is set.
     """
 
     state: str = STOPPED
@@ -72,6 +93,7 @@ class ServiceView:
     streaming: bool = False
     lag_bytes: int | None = None
     replicas: list[dict[str, Any]] = field(default_factory=list)
+    synchronous_replication: bool = False
 
 
 @dataclass(frozen=True)
@@ -94,6 +116,7 @@ class Snapshot:
     :ivar valid_until: the time on the monotonic clock after which this is stale.
     :ivar events: how many events of each kind this node has recorded.
     :ivar unmanaged: the service runs on, while the cluster manager was stopped in maintenance mode.
+    :ivar state: with ``redundant`` and ``findings`` the verdict, as in the status JSON; empty from release 0.4.0.
     """
 
     cluster: str
@@ -108,6 +131,8 @@ class Snapshot:
     backup: BackupState | None = None
     unmanaged: bool = False
     vitals: Vitals = field(default_factory=Vitals)
+    state: str = ""
+    findings: list[dict[str, str]] = field(default_factory=list)
 
     @property
     def role(self) -> str:
@@ -127,7 +152,8 @@ class Snapshot:
 
     def as_json(self) -> str:
         """Return the content of the file."""
-        return json.dumps(known_fields(Snapshot, vars(self)), default=vars)
+        manager = {name: value for name, value in vars(self.manager).items() if name != "report"}
+        return json.dumps(known_fields(Snapshot, vars(self)) | {"manager": manager}, default=vars)
 
     @functools.cached_property
     def report_line(self) -> str:

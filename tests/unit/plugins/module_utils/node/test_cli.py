@@ -10,7 +10,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring impor
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import ManagerView, RejoinView
 from ansible_collections.pgha.cluster.tests.support.fakes.node_states import (
     PRIMARY,
+    REPORT,
     STANDBY,
+    judged,
     with_manager,
     with_service,
 )
@@ -35,27 +37,32 @@ def _pgha(tmp_path, capsys):
     ("state", "status", "text"),
     [
         (PRIMARY, 0, "PGHA OK - n1 is primary, and the cluster is redundant | lag=0B;"),
-        (replace(PRIMARY, redundant=False), 1, "no node could take over from n1"),
-        (with_manager(PRIMARY, paused=True), 1, "maintenance mode is on"),
+        (with_service(PRIMARY, replicas=[]), 1, "NOT REDUNDANT: n1 is the only node"),
+        (with_manager(PRIMARY, paused=True, report=replace(REPORT, maintenance=True)), 1, "is in maintenance mode"),
         (with_manager(STANDBY, primary="", switchover=True), 1, "a switchover is in progress"),
-        (replace(STOPPED, rejoin=RejoinView("running", "rewind")), 1, "the rejoin of n2 is running"),
+        (replace(STOPPED, rejoin=RejoinView("running", "rewind")), 1, "n2 is rejoining by itself (running, rewind)"),
         (replace(STOPPED, rejoin=RejoinView("waiting", "a|b")), 2, "does not rejoin by itself: a/b | lag=U;"),
         (with_manager(STANDBY, primary=""), 2, "there is no primary"),
-        (with_manager(STANDBY, quorum=False), 2, "n2 has no quorum"),
+        (with_manager(STANDBY, quorum=False), 2, "have no quorum"),
         (with_manager(PRIMARY, fencing={"n2": "failed"}), 2, "fencing of n2 failed"),
         (with_service(STANDBY, lag_bytes=2**30), 2, "the replication lag"),
-        (replace(PRIMARY, manager=ManagerView()), 2, "the cluster manager does not answer"),
+        (replace(PRIMARY, manager=ManagerView()), 2, "Pacemaker is not running on n1"),
         (STOPPED, 2, "the service on n2 is stopped"),
         (None, 3, "PGHA UNKNOWN - pgha-observer"),
     ],
 )
 def test_check_follows_the_conventions_of_nagios(pgha, state, status, text):
-    found, output = pgha("check", state)
+    found, output = pgha("check", state and judged(state))
     assert (found, text in output, output.count("\n")) == (status, True, 1), output
 
 
 def test_a_passive_node_of_a_moving_disk_is_ok():
-    assert nagios.check(STOPPED, 1, 2, streaming=False)[0] == 0
+    assert nagios.check(judged(replace(STOPPED, stack="drbd")), 1, 2, streaming=False)[0] == 0
+
+
+def test_a_state_of_the_previous_release_has_no_verdict(pgha):
+    status, output = pgha("check", replace(PRIMARY, state=""))
+    assert (status, "has published no verdict" in output) == (3, True)
 
 
 def test_a_usage_error_is_unknown_to_nagios_and_2_otherwise(pgha):

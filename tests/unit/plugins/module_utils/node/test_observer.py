@@ -95,6 +95,12 @@ def test_the_primary_notices_the_loss_of_its_standby_before_the_cluster_manager(
     assert (node.after(4).redundant, node.sent) == (False, ["redundancy_lost"])
 
 
+def test_the_role_is_published_even_if_the_state_cannot_be_assessed(node):
+    node.observer.rehearsal._of_others = {"n2": [{"operation": "promotion"}]}
+    state = node.after(1)
+    assert (state.role, state.state, state.redundant) == ("primary", "", False)
+
+
 @pytest.mark.parametrize(("n0", "sent"), [("lost", ["fenced"]), ("online", [])])
 def test_only_one_node_reports_what_pacemaker_tells_all(node, n0, sent):
     node.manager.answer = (replace(PRIMARY.manager, members={"n0": n0, **PRIMARY.manager.members}), plan.Situation())

@@ -2,16 +2,18 @@
 """From the answers of Patroni's REST API to the status, the preconditions and the health endpoints."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
 from ansible_collections.pgha.cluster.plugins.module_utils.model.config import ClusterConfig, Mode
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Commits, Membership
-from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.patroni import view_of
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.patroni_view import view_of
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_standby import remove_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni import settings
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.patroni.report import report_of
+from ansible_collections.pgha.cluster.plugins.module_utils.patroni.report import report_of, streaming_from
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.patroni import PatroniStack
+from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 
 NODES = ("db-1", "db-2", "db-3")
 HEALTHY = {"db-1": "leader", "db-2": "sync_standby", "db-3": "replica"}
@@ -31,7 +33,9 @@ def answers(roles, *, up=NODES, down=(), configuration=None):
         gateway = Gateway(name, dict.fromkeys(NODES, ""), 8009, {}, 2281, "", "", "")
         leads = "leader" in roles.values()
         crm = crm_keys(
-            report_of(gateway, {"state": "running"}, cluster_of(roles), leader if leads else {}, verified=True)
+            report_of(
+                gateway, {"state": "running"}, cluster_of(roles), streaming_from(leader if leads else {}), verified=True
+            )
         )
         crm["zookeeper"] = {one: one not in down for one in ("db-1", "db-2", "v1")}
         crm["configuration"] = configuration or {"synchronous_mode": True}
@@ -101,14 +105,17 @@ def test_only_a_node_without_zookeeper_can_be_removed(target, codes):
     ],
 )
 def test_findings(given, message):
-    [finding] = observed(HEALTHY, **given).stack_findings
+    [finding] = (
+        one for one in assess(observed(HEALTHY, **given)).findings if one.code.topic in (Topic.MANAGER, Topic.DRIFT)
+    )
     assert message in finding.message
 
 
 @pytest.mark.parametrize(("leads", "role"), [(True, "primary"), (False, "")])
 def test_a_writable_node_without_the_lease_is_no_primary_for_the_load_balancers(leads, role):
     own = {"state": "running", "role": "master"}
-    assert view_of(own, {}, name="db-1", nodes=NODES, leads=leads).role == role
+    gateway = Gateway("db-1", dict.fromkeys(NODES, ""), 8009, {}, 2281, "", "", "")
+    assert view_of(gateway, own, {}, mode="sync", leads=leads, etcd={}).role == role
 
 
 @pytest.mark.parametrize(("mode", "rewinds"), [(Mode.SYNC, True), (Mode.STRICT, True), (Mode.ASYNC, False)])

@@ -46,7 +46,7 @@ def crm(**changed: Any) -> dict[str, Any]:
         "nodes": [node("n1"), node("n2")],
         "node_attributes": {
             "n1": {"pgha-data": "ready", "pgha-current": "yes"},
-            "n2": {"pgha-data": "ready", "pgha-current": "yes"},
+            "n2": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": "STREAMING|SYNC"},
         },
         "failures": [],
         "fencing": [],

@@ -81,8 +81,8 @@ def test_the_lag_is_unknown(o: Observation) -> None:
 
 
 def test_both_nodes_report_redundancy() -> None:
-    assert report.redundant(PRIMARY)
-    assert report.redundant(STANDBY)
+    assert report.takeover_agreed(PRIMARY)
+    assert report.takeover_agreed(STANDBY)
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_both_nodes_report_redundancy() -> None:
     ],
 )
 def test_the_cluster_is_not_redundant(o: Observation) -> None:
-    assert not report.redundant(o)
+    assert not report.takeover_agreed(o)
 
 
 def test_no_secret_is_shown() -> None:

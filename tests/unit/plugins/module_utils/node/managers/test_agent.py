@@ -4,8 +4,8 @@
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent import (
-    AgentManager,
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent import AgentManager
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent_view import (
     situation_of,
     view_of,
 )

@@ -3,14 +3,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When an obstacle counts, and what it means for redundancy."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.rehearsal import Obstacle, able
+from ansible_collections.pgha.cluster.plugins.module_utils.model.rehearsal import Obstacle
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.node.observer import is_redundant
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal import watch
-from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import (
+    PRIMARY,
+    REPLICA,
+    REPORT,
+    judged,
+    with_manager,
+    with_service,
+)
 
 TYPO = Obstacle("promotion", "a typo")._asdict()
 
@@ -21,9 +28,12 @@ TYPO = Obstacle("promotion", "a typo")._asdict()
 )
 def test_redundancy_needs_a_promotion_and_a_way_back(operation, on_primary, on_standby):
     found = [Obstacle(operation, "cause")._asdict()]
-    assert is_redundant(PRIMARY.manager, PRIMARY.service, {"n1": found}, streaming=True) is on_primary
-    assert is_redundant(PRIMARY.manager, PRIMARY.service, {"n2": found}, streaming=True) is on_standby
-    assert "n3" in able(["n2", "n3"], "n1", {"n2": found})
+    assert judged(PRIMARY, {"n1": found}).redundant is on_primary
+    assert judged(PRIMARY, {"n2": found}).redundant is on_standby
+    three = with_manager(
+        PRIMARY, report=replace(REPORT, members=(*REPORT.members, replace(REPORT.members[1], name="n3")))
+    )
+    assert judged(with_service(three, replicas=[REPLICA, REPLICA | {"name": "n3"}]), {"n2": found}).redundant
 
 
 def test_an_obstacle_counts_when_it_lasts_and_so_does_a_rehearsal_that_hangs(monkeypatch):
