@@ -20,8 +20,11 @@ from ansible.errors import AnsibleUndefinedVariable
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
+from ..module_utils.fencing.device import devices_of
+from ..module_utils.fencing.race import fence_delay
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
+from ..module_utils.inventory.failover.fencing_rules import fence_topology
 from ..module_utils.inventory.network import monitoring_layout
 from ..module_utils.inventory.network.ports import ports
 from ..module_utils.inventory.network.rules import subnets_of
@@ -29,8 +32,10 @@ from ..module_utils.inventory.postgresql.certificates import authority
 from ..module_utils.inventory.postgresql.layout_rules import layout_problems
 from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
+from ..module_utils.inventory.service import nfs_exports
 from ..module_utils.inventory.site import layout as site_layout
-from ..module_utils.inventory.topology import known_ids, numbered, servers_of
+from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of
+from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.postgres.config.packages import for_version
 from ..plugin_utils.controller_files import read_text
 from . import clients, inventory, stacks, timeouts
@@ -121,6 +126,38 @@ class Resolver:
         if not uses_drbd or "replication" in self["networks"] or "unencrypted_drbd" in self["accept"]:
             return []
         return [str(subnet) for subnet in subnets_of(self["networks"])[0].get("public", ())]
+
+    def corosync_nodes(self) -> list[dict[str, Any]]:
+        """Return Corosync's node list with the IDs that the discovered nodes already have."""
+        return with_known_ids(self["topology"]["nodes"], self._hostvars, self["stack"])
+
+    def safety_constraints(self) -> str:
+        """Return the constraints that status checks, in crmsh syntax."""
+        streaming = self["capabilities"]["streaming"]
+        return "\n".join(map(str, for_streaming(self["topology"]["virtual"]) if streaming else for_drbd()))
+
+    def export_primitives(self) -> list[dict[str, str]]:
+        """Return the CIB resources of the NFS exports."""
+        return nfs_exports.primitives(self["service"].get("exports", ()) if self["service"] else ())
+
+    def _fence_devices(self) -> list[dict[str, Any]]:
+        return [vars(device) for device in devices_of(self["topology"]["fence_devices"])]
+
+    def fence_delay(self) -> int:
+        """Return the seconds that let the primary win a fence race."""
+        return fence_delay(self._fence_devices())
+
+    def fence_topology(self) -> dict[str, list[dict[str, Any]]]:
+        """Return the fence levels for both cases, because only a deploy finds out whether the watchdogs work."""
+        devices = self._fence_devices()
+        return {
+            "without_watchdog": fence_topology(devices),
+            "with_watchdog": fence_topology(devices, self["topology"]["database"]),
+        }
+
+    def patroni_layout(self) -> dict[str, Any]:
+        """Return where Patroni and ZooKeeper listen."""
+        return patroni_layout(self["patroni"], self["topology"])
 
     def etcd_layout(self) -> dict[str, Any]:
         """Return where etcd runs; empty without it."""
@@ -242,7 +279,8 @@ DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
-    "copy_target", "move", "metrics_sources", "drbd_exposed_on",
+    "copy_target", "move", "metrics_sources", "drbd_exposed_on", "corosync_nodes", "safety_constraints",
+    "export_primitives", "fence_delay", "fence_topology", "patroni_layout",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

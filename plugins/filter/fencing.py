@@ -37,28 +37,6 @@ def fence_files(
         ]
 
 
-def fence_topology(primitives: Sequence[Mapping[str, Any]], watchdog: Sequence[str] = ()) -> list[dict[str, Any]]:
-    """Return each node's fence levels, as lists of devices that must all succeed; empty if no node has two devices.
-
-    A single device needs no level. But once one node has levels, all need them, because Pacemaker then uses only the
-    topology.
-
-    :param watchdog: the nodes whose last level is their watchdog.
-    """
-    servers: dict[str, dict[int, list[str]]] = {}
-    for one in primitives:
-        servers.setdefault(one["server"], {}).setdefault(int(one["level"]), []).append(one["name"])
-    for server in watchdog:
-        levels = servers.setdefault(server, {})
-        levels[max(levels, default=0) + 1] = ["watchdog"]
-    if len(primitives) == len(servers) and not watchdog:
-        return []
-    return [
-        {"server": server, "levels": [sorted(levels[number]) for number in sorted(levels)]}
-        for server, levels in sorted(servers.items())
-    ]
-
-
 def watchdog_wait(nodes: Iterable[Mapping[str, Any]], properties: Iterable[Mapping[str, str]]) -> int:
     """Return the value for ``stonith-watchdog-timeout`` in seconds; 0 until sbd runs on every node."""
     return safe_wait([Watchdog(**node) for node in nodes], max(map(assumed_after, properties), default=0))
@@ -73,6 +51,5 @@ class FilterModule:
             "fence_primitives": fence_primitives,
             "fence_delay": fence_delay,
             "fence_files": fence_files,
-            "fence_topology": fence_topology,
             "watchdog_wait": watchdog_wait,
         }

@@ -12,22 +12,6 @@ from ..module_utils.model.config import Mode
 from ..module_utils.patroni import settings
 
 
-def patroni_layout(chosen: Mapping[str, Any], topology: Mapping[str, Any]) -> dict[str, Any]:
-    """Return where Patroni and ZooKeeper listen.
-
-    That is the clients' network, so that a primary that clients cannot reach loses its lease.
-    """
-    addresses = {one["name"]: one["address"] for one in topology["hosts"]}
-    ensemble = settings.ensemble(chosen, topology["database"], [topology["vote"]] if topology["vote"] else [])
-    return {
-        "nodes": {name: addresses[name] for name in topology["database"]},
-        "port": chosen.get("port", settings.REST_PORT),
-        "zookeeper": {name: addresses[name] for name in ensemble},
-        "zookeeper_port": settings.ZOOKEEPER_PORT,
-        "ensemble_ports": list(settings.ENSEMBLE_PORTS),
-    }
-
-
 def patroni_settings(
     chosen: Mapping[str, Any],
     topology: Mapping[str, Any],
@@ -55,7 +39,6 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return them by name."""
         return {
-            "patroni_layout": patroni_layout,
             "patroni_settings": patroni_settings,
             "_may_configure_ensemble": settings.may_configure,
         }

@@ -5,14 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.common.text import spellings
-from ..module_utils.inventory.service.nfs_exports import primitives
-from ..module_utils.node.config import EXPORTER_PORTS
-from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.stacks.registry import stack_named
 from ..module_utils.vrrp import plan
 from ..plugin_utils.filter_errors import filter_errors
@@ -33,16 +30,6 @@ def health_sources(
     return list(dict.fromkeys([*own, *proxies, *networks]))
 
 
-def exporter_port(job: str) -> int:
-    """Return the port of a Prometheus exporter."""
-    return EXPORTER_PORTS[job]
-
-
-def safety_constraints(replication: str, vips: Collection[str] = ()) -> str:
-    """Return the constraints that status checks, in crmsh syntax."""
-    return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(vips)))
-
-
 def vrrp_instances(
     name: str, servers: Sequence[str], addresses: Mapping[str, str], virtual: Mapping[str, Any], first: int
 ) -> list[dict[str, Any]]:
@@ -57,9 +44,6 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "exporter_port": exporter_port,
-            "safety_constraints": safety_constraints,
-            "export_primitives": primitives,
             "vrrp_instances": vrrp_instances,
             "interface_of": filter_errors()(plan.interface_of),
         }

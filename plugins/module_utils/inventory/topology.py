@@ -19,6 +19,7 @@ from ..common.errors import PghaError
 from ..common.text.spellings import structured
 from ..model.inventory import WITNESS_NETWORKS, witness_network
 from ..model.replication import slot_name
+from ..patroni import settings as patroni
 from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.manager_report import corosync_node_ids
 from ..stacks.registry import stack_named
@@ -237,4 +238,20 @@ def topology(
         "addresses": {server["name"]: list(server["addresses"].values()) for server in servers},
         "certificate_names": _certificate_names(database, virtual_addresses),
         "fence_devices": _fence_devices(database),
+    }
+
+
+def patroni_layout(chosen: Mapping[str, Any], cluster: Mapping[str, Any]) -> dict[str, Any]:
+    """Return where Patroni and ZooKeeper listen.
+
+    That is the clients' network, so that a primary that clients cannot reach loses its lease.
+    """
+    addresses = {one["name"]: one["address"] for one in cluster["hosts"]}
+    ensemble = patroni.ensemble(chosen, cluster["database"], [cluster["vote"]] if cluster["vote"] else [])
+    return {
+        "nodes": {name: addresses[name] for name in cluster["database"]},
+        "port": chosen.get("port", patroni.REST_PORT),
+        "zookeeper": {name: addresses[name] for name in ensemble},
+        "zookeeper_port": patroni.ZOOKEEPER_PORT,
+        "ensemble_ports": list(patroni.ENSEMBLE_PORTS),
     }

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__stack_patroni_layout: "{{ pgha_config.patroni | pgha.cluster.patroni_layout(pgha_topology) }}"
+__stack_patroni_layout: "{{ pgha_config.patroni_layout }}"
 __stack_patroni_zookeeper: "{{ {} if pgha_config.etcd else __stack_patroni_layout.zookeeper }}"
 __stack_patroni_settings: >-
   {{ pgha_config.patroni | pgha.cluster.patroni_settings(pgha_topology, mode=pgha_config.replication_mode,

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates the fence devices of an inventory, so that a deploy does not fail on them halfway.
+"""Validates the fence devices of an inventory, so that a deploy does not fail on them halfway, and orders them.
 
 Pure.
 
@@ -144,3 +144,25 @@ def reservations(servers: Sequence[Mapping[str, Any]], shared: bool) -> Iterator
             f"{server.get('name')}: pgha_fence_devices",
             f"has no {SCSI_AGENT}, but {having[0].get('name')} has one, which would lock this node out; add it",
         )
+
+
+def fence_topology(devices: Sequence[Mapping[str, Any]], watchdog: Sequence[str] = ()) -> list[dict[str, Any]]:
+    """Return each node's fence levels, as lists of devices that must all succeed; empty if no node has two devices.
+
+    A single device needs no level. But once one node has levels, all need them, because Pacemaker then uses only the
+    topology.
+
+    :param watchdog: the nodes whose last level is their watchdog.
+    """
+    servers: dict[str, dict[int, list[str]]] = {}
+    for one in devices:
+        servers.setdefault(one["server"], {}).setdefault(int(one["level"]), []).append(one["name"])
+    for server in watchdog:
+        levels = servers.setdefault(server, {})
+        levels[max(levels, default=0) + 1] = ["watchdog"]
+    if len(devices) == len(servers) and not watchdog:
+        return []
+    return [
+        {"server": server, "levels": [sorted(levels[number]) for number in sorted(levels)]}
+        for server, levels in sorted(servers.items())
+    ]

@@ -50,6 +50,31 @@ def test_the_ports_of_a_node(tmp_path, stack, expected):
     assert {port["number"] for port in found if port["host"] == "n2"} == {5555, 8008, 5481, 5000, 5001, *expected}
 
 
+def test_what_the_cib_takes_from_the_inventory(tmp_path):
+    variables = {
+        "pgha_stack": "pacemaker",
+        "pgha_virtual_addresses": {"write": "10.78.0.100"},
+        "pgha_fence_devices": [{"name": "vm-{{ inventory_hostname }}", "agent": "fence_pve"}],
+    }
+    keys = ("fence_delay", "fence_topology", "safety_constraints", "export_primitives", "corosync_nodes")
+    asked = f"{list(keys)} | map('extract', pgha_config)"
+    delay, levels, constraints, exports, nodes = shown_on_n1(tmp_path, asked, **variables)
+    assert (delay, exports, [node["id"] for node in nodes]) == (15, [], [1, 2])
+    assert levels == {
+        "without_watchdog": [],
+        "with_watchdog": [{"server": name, "levels": [[f"vm-{name}"], ["watchdog"]]} for name in ("n1", "n2")],
+    }
+    assert "colocation write-with-primary inf: write-address postgresql-clone:Promoted" in constraints.splitlines()
+
+
+def test_a_drbd_cluster_has_the_constraints_of_its_disk_and_a_resource_for_each_export(tmp_path):
+    service = {"directory": "/srv/nfs", "exports": [{"path": "/srv/nfs/home", "clients": ["10.78.0.0/24"]}]}
+    asked = "[pgha_config.safety_constraints, pgha_config.export_primitives]"
+    constraints, exports = shown_on_n1(tmp_path, asked, pgha_stack="drbd", pgha_service=service)
+    assert "colocation service-with-disk inf: service disk-clone:Promoted" in constraints.splitlines()
+    assert [(one["directory"], one["clientspec"]) for one in exports] == [("/srv/nfs/home", "10.78.0.0/24")]
+
+
 def test_a_discovered_node_keeps_its_corosync_id():
     known = {"stack_pacemaker_discovered": {"crm": {"configured_nodes": {"n1": 1, "n3": 3}}}}
     assert [node["id"] for node in configuration.with_known_ids(NODES, {"n1": known, "n3": {}}, "pacemaker")] == [3, 1]

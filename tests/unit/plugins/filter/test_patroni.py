@@ -2,7 +2,8 @@
 """From the topology to Patroni's addresses and configuration."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.patroni import FilterModule, patroni_layout, patroni_settings
+from ansible_collections.pgha.cluster.plugins.filter.patroni import FilterModule, patroni_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import patroni_layout
 
 NODES = ["n1", "n2", "n3"]
 TOPOLOGY = {

@@ -10,7 +10,6 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.filter.stacks import safety_constraints
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from jinja2 import ChainableUndefined, Environment
@@ -47,13 +46,7 @@ def test_recovery_does_not_time_out() -> None:
 
 def rendered(template: str, **known: object) -> str:
     environment = Environment(undefined=ChainableUndefined, trim_blocks=True)
-    environment.filters |= {
-        "bool": bool,
-        "pgha.cluster.fence_topology": lambda *_given: [],
-        "pgha.cluster.fence_delay": len,
-        "pgha.cluster.export_primitives": list,
-        "pgha.cluster.safety_constraints": safety_constraints,
-    }
+    environment.filters["bool"] = bool
     return environment.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 
 
@@ -64,6 +57,7 @@ def test_a_vip_is_never_the_source_address(address: str, found: int) -> None:
     for stack, addresses in (("pacemaker", 3), ("drbd", 1)):
         topology = {"pgha_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}
         topology |= {f"__stack_{stack}_watchdog_wait": 0, "stack_pacemaker_monitor_seconds": 10}
+        topology |= {"pgha_config": {"fence_delay": 3}}
         text = rendered(f"stack_{stack}/templates/cluster.crm.j2", **topology)
         assert text.count(f"ip={address} cidr_netmask=24") == addresses
         assert text.count("cidr_netmask=24 preferred_lft=0 ") == found * addresses

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_files, fence_primitives, fence_topology
+from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_files, fence_primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import (
     device_of,
@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import
     files,
     reservation_key,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.failover.fencing_rules import fence_topology
 
 _IPMI = ["fence_ipmilan"]
 

@@ -67,7 +67,8 @@ def test_both_cib_templates_have_the_delay_of_the_devices(tmp_path: Path) -> Non
         (line,) = re.findall(r"priority-fencing-delay=\{\{.*?\}\}", template)
         for device, witness, delay in cases:
             primitives = fence_primitives([{"name": "d", "server": "n1", **device}], "/nowhere", [])
-            known = {"line": line, "fencing_primitives": primitives, "pgha_topology": {"vote": witness}}
+            known = {"line": line, "pgha_config": {"fence_delay": fence_delay(primitives)}}
+            known["pgha_topology"] = {"vote": witness}
             tasks.append({"assert": {"that": f"line == 'priority-fencing-delay={delay}'"}, "vars": known})
     played = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": tasks})
     assert played.returncode == 0, played.stdout

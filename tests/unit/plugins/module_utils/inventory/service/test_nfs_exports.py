@@ -2,7 +2,6 @@
 """The exports of an NFS server, from the inventory's spelling to the resources."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.stacks import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.nfs_exports import primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
@@ -29,7 +28,7 @@ def test_ordinary_spellings_give_the_same_resource(exports):
 
 def test_clients_are_spelled_as_exportfs_prints_them_and_share_the_fsid():
     exports = read([{**GOOD, "clients": "10.0.0.7, 2001:DB8::/64 0.0.0.0/0", "options": "ro"}])["exports"]
-    found = FilterModule().filters()["export_primitives"](exports)
+    found = primitives(exports)
     assert [one["clientspec"] for one in found] == ["10.0.0.7/32", "[2001:db8::]/64", "*"]
     assert ({one["options"] for one in found}, len({one["id"] for one in found})) == ({"ro,sync,no_subtree_check"}, 3)
     assert {one["fsid"] for one in found} == {primitives([GOOD])[0]["fsid"]}
