@@ -36,6 +36,11 @@ __pgha_due: "{{ pgha_due.phases | default([]) }}"
 # Whether this is a standby cluster, after _plan_data.yml.
 __pgha_follows: "{{ 'follow' in (hostvars['localhost'].pgha_data_plan.actions | default({})).values() }}"
 
+# How long an operation on a node waits. Zero selects the default of its cluster manager.
+__pgha_limits:
+  wait_seconds: "{{ lookup('ansible.builtin.vars', 'stack_' ~ pgha_config.stack | replace('vote', 'keepalived') ~ '_wait_seconds', default=0) }}"
+  sync_seconds: "{{ stack_drbd_sync_seconds | default(0) }}"
+
 # The stack roles. See docs/stack-operations.md.
 pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 pgha_topology: "{{ pgha_config.topology }}"
