@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import MISSING, dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
@@ -21,7 +21,9 @@ from ..common.errors import PghaError
 from ..common.settings_file import known_fields
 from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
 from ..etcd.gateway import Gateway
+from ..migrations import instance_files
 from ..migrations.agent_files import renamed_timing, unquoted_number
+from ..postgres.instance import Instance
 from .core.model import TIMING_KEYS, Timing
 
 PATH = "/etc/pgha/agent.json"
@@ -80,11 +82,7 @@ class Config:
     stack: str
     strict: bool
     fencing: bool
-    port: int
-    data_directory: str
-    bin_directory: str
-    unit: str
-    socket_directory: str
+    instance: Instance
     conninfo: str
     slot: str
     peer_slot: str
@@ -212,13 +210,12 @@ def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
 
 
 _READ: dict[str, Callable[[Any], Any]] = {
-    **dict.fromkeys(("name", "peer", "data_directory", "bin_directory", "unit", "socket_directory"), _non_empty),
-    **dict.fromkeys(("conninfo", "slot", "peer_slot", "state_directory", "run_directory"), _non_empty),
+    **dict.fromkeys(("name", "peer", "conninfo", "slot", "peer_slot", "state_directory", "run_directory"), _non_empty),
     **dict.fromkeys(("strict", "fencing", "off_means_no_power"), _boolean),
     **dict.fromkeys(("listen", "peers"), _each(_endpoint)),
     "secret": _secret,
     "stack": _stack,
-    "port": _port,
+    "instance": _mapping,
     "ping_targets": _each(_text),
     "client_interface_address": _text,
     "relay": _maybe(_endpoint),
@@ -230,20 +227,38 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "tolerance": tolerance_of,
     "timing": _timing,
 }
+_READ_INSTANCE: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("data_directory", "bin_directory", "config_directory", "socket_directory"), _non_empty),
+    **dict.fromkeys(("unit", "pid_file"), _non_empty),
+    "port": _port,
+}
+"""What the agent and its privileged helper need to know of PostgreSQL."""
 _REQUIRED = tuple(one.name for one in fields(Config) if one.default is MISSING and one.default_factory is MISSING)
+
+
+def _read(
+    data: Mapping[str, Any], readers: Mapping[str, Callable[[Any], Any]], required: Iterable[str]
+) -> tuple[dict[str, Any], list[str]]:
+    """Return the valid values, and an error for each one that is invalid or missing."""
+    values, errors = {}, [f"{name} is missing" for name in required if name not in data]
+    for name, read in readers.items():
+        if name in data:
+            try:
+                values[name] = read(data[name])
+            except PghaError as error:
+                errors.append(f"{name} {error}")
+    return values, errors
 
 
 def config_of(data: Any, where: str = PATH) -> Config:
     """Parse and validate a configuration. Unknown keys are ignored, because a newer version may have written them."""
     if not isinstance(data, Mapping):
         raise _invalid(where, ["it must contain a mapping"])
-    errors, values = [f"{name} is missing" for name in _REQUIRED if name not in data], {}
-    for name, read in _READ.items():
-        if name in data:
-            try:
-                values[name] = read(data[name])
-            except PghaError as error:
-                errors.append(f"{name} {error}")
+    values, errors = _read({**data, "instance": instance_files.of_agent(data)}, _READ, _REQUIRED)
+    if "instance" in values:
+        described, instance_errors = _read(values["instance"], _READ_INSTANCE, required=_READ_INSTANCE)
+        values["instance"] = Instance(**described)
+        errors += [f"instance.{error}" for error in instance_errors]
     if not errors:
         explicit = Explicit(agent=values.pop("timing", {}))
         derived = derive(values.pop("tolerance", DEFAULT), explicit)

@@ -8,6 +8,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from .settings import REQUIRED
+
 PARAMETERS = {
     "pgdata": "The data directory",
     "config": "The path of postgresql.conf",
@@ -17,7 +19,6 @@ PARAMETERS = {
     "tmpdir": "The directory of PGSQL.lock and of the replication settings",
     "settings": "The file with the nodes, their priorities and the replication mode",
 }
-REQUIRED = ("pgdata", "config", "logfile")
 INFORMATIONAL = (
     "rep_mode node_list master_ip repuser primary_conninfo_opt replication_slot_name restart_on_promote pgdb pgctl psql"
 )

@@ -12,13 +12,13 @@ import contextlib
 import sys
 import time
 from collections.abc import Callable
-from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, as_user
 from ..common.system.identity import acting_as
 from ..common.unknown import Unknown
 from ..postgres import pgdata
+from ..postgres.instance import Instance
 from ..postgres.local import promotion
 from ..postgres.local.link import QUERY_SECONDS, SqlSession, open_session
 from ..postgres.local.poll import Poller, Row
@@ -27,7 +27,7 @@ from ..postgres.local.sync_proof import has_reloaded
 from ..postgres.model import Position
 from ..postgres.wal import wal_extent
 from . import overtaken
-from .settings import Instance, Settings
+from .settings import Settings
 
 
 class Monitor:
@@ -37,7 +37,7 @@ class Monitor:
         self, settings: Settings, instance: Instance, runner: Runner, clock: Callable[[], float] = time.monotonic
     ) -> None:
         self._settings, self._instance, self._clock = settings, instance, clock
-        self._tools, self._binaries = as_user(runner, settings.owner), Path(settings.bin_directory)
+        self._tools = as_user(runner, instance.owner)
         self.processes = Processes(instance.data)
         self.link = Poller(self.connect)
         self.close = self.link.close
@@ -45,9 +45,8 @@ class Monitor:
 
     def connect(self, options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
         """Open a session."""
-        owner, one = self._settings.owner, self._instance
-        login = {"host": one.socketdir, "port": one.pgport, "user": owner, "application_name": "pgha-guard"}
-        return open_session({**login, "owner": owner, "patience": patience, "options": options})
+        login = {**self._instance.owner_login(), "application_name": "pgha-guard"}
+        return open_session({**login, "patience": patience, "options": options})
 
     def row(self) -> Row | None:
         """Return the state; None while PostgreSQL starts, stops or hangs."""
@@ -65,9 +64,9 @@ class Monitor:
 
     def _extent(self, key: object, max_age: float) -> wal_extent.Extent | None:
         if self._scanned[0] != key or self._clock() - self._scanned[1] > max_age:
-            control = pgdata.control(self._instance.data, self._binaries, self._tools)
+            control = pgdata.control(self._instance.data, self._instance.binaries, self._tools)
             found = (
-                wal_extent.read(self._instance.data, self._binaries, control, self._tools, search=False)
+                wal_extent.read(self._instance.data, self._instance.binaries, control, self._tools, search=False)
                 if control
                 else None
             )
@@ -98,7 +97,7 @@ class Monitor:
     def system_identifier(self) -> str | Unknown:
         """Return that of the data directory, without starting a program."""
         control = self._instance.data / "global" / "pg_control"
-        with contextlib.suppress(OSError), acting_as(self._settings.owner):
+        with contextlib.suppress(OSError), acting_as(self._instance.owner):
             if identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder):
                 return str(identifier)
         return Unknown(f"{control} cannot be read")
@@ -122,5 +121,5 @@ class Monitor:
                 return
         if not self.processes.is_standby():
             return
-        argv = [str(self._binaries / "pg_ctl"), "promote", "--no-wait", "-D", self._instance.pgdata]
+        argv = [self._instance.program("pg_ctl"), "promote", "--no-wait", "-D", self._instance.data_directory]
         self._tools(argv, timeout=QUERY_SECONDS * 5)

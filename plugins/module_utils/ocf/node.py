@@ -20,6 +20,7 @@ from ..common.runner import Runner
 from ..common.unknown import Unknown
 from ..model.replication import slot_name
 from ..postgres.config import start_guard
+from ..postgres.instance import Instance
 from ..postgres.local import slots
 from ..postgres.local.poll import Row
 from ..postgres.local.promotion import PROMOTE_RETRY_SECONDS, TERMINATE_BLOCKERS
@@ -33,7 +34,7 @@ from .core import decide, election
 from .core.model import Data, Membership, Observation, Postgres, Quorum, Record, Report
 from .monitor import Monitor
 from .progress import Standbys
-from .settings import Instance, Settings
+from .settings import Settings
 from .store import Store
 
 LOG = logging.getLogger("pgha-guard")

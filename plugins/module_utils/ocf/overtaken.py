@@ -17,15 +17,16 @@ import logging
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..postgres import conninfo, gateway
+from ..postgres.instance import Instance
 from ..postgres.rebuild.plan import Source
-from .settings import Instance, Settings
+from .settings import Settings
 
 ANSWER_SECONDS = 3.0
 
 
 def login(settings: Settings, instance: Instance, name: str) -> dict[str, str]:
     """Return libpq's parameters for another node."""
-    return {**conninfo.parameters(settings.conninfo), "host": settings.addresses[name], "port": instance.pgport}
+    return {**conninfo.parameters(settings.conninfo), "host": settings.addresses[name], "port": str(instance.port)}
 
 
 def source(settings: Settings, instance: Instance, name: str) -> Source | None:

@@ -15,22 +15,23 @@ import os
 import sys
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.system.identity import acting_as
 from ..migrations.ocf_files import keeps_upstream
+from ..postgres.instance import Instance
 from ..postgres.local.ping import forks
 from ..postgres.local.processes import Processes
 from ..postgres.shutdown import text_of
 from ..runtime import site_state
-from . import metadata, requests
+from . import requests
 from .conf_files import ConfFiles
 from .core import attributes, decide
 from .core.model import Observation, Postgres, Record, Report
-from .settings import PATH, Instance, Settings
+from .settings import LOCATING, PATH, REQUIRED, Settings
 from .store import Store
 
 CRASHED = "My data may be inconsistent: this former primary needs a rewind or a clone"
@@ -89,11 +90,11 @@ class Resource:
         from ..postgres.local.startup import prepare_standby  # noqa: PLC0415  # too slow for the actions of a failover
 
         name, data, record = self._settings.name, self._instance.data, self._store.record()
-        with acting_as(self._settings.owner):
+        with acting_as(self._instance.owner):
             prepare_standby(data)
         if (data / "backup_label").exists() and (record.config.primary != name or record.config.start):
             self._store.write(record := decide.rebuilt(record))
-        if not keeps_upstream(record, self._files.recovery, self._settings.owner):
+        if not keeps_upstream(record, self._files.recovery, self._instance.owner):
             self._files.set_upstream(decide.Upstream())
         standby = Observation(self._settings.policy, Report(name, record, Postgres.STANDBY))
         self._files.set_synchronous(decide.standby_quorum(standby).setting)
@@ -105,20 +106,18 @@ class Resource:
         from ..postgres.config.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
         from ..postgres.local.limits import lacking  # noqa: PLC0415
 
-        one = self._instance
-        options = f"-c config_file='{one.config}' -p {one.pgport} -k '{one.socketdir}'"
+        instance = self._instance
+        options = f"-c config_file='{instance.config_file}' -p {instance.port} -k '{instance.socket_directory}'"
         if self._processes.is_standby():
-            raised = lacking(
-                Path(one.config), one.data, Path(self._settings.bin_directory), self._settings.owner, self._run
-            )
-            options += "".join(f" -c {name}={value}" for name, value in raised.items())
-        pg_ctl = [f"{self._settings.bin_directory}/pg_ctl", "start", "-D", one.pgdata, "-l", one.logfile, "-o", options]
-        argv = ["runuser", "-u", self._settings.owner, "--", "env", "--chdir=/", *pg_ctl, "-w", "-t", str(OPEN_SECONDS)]
+            options += "".join(f" -c {name}={value}" for name, value in lacking(instance, self._run).items())
+        pg_ctl = [instance.program("pg_ctl"), "start", "-D", instance.data_directory, "-l", instance.log_file]
+        pg_ctl += ["-o", options, "-w", "-t", str(OPEN_SECONDS)]
+        argv = ["runuser", "-u", instance.owner, "--", "env", "--chdir=/", *pg_ctl]
         # The OOM killer then chooses a backend before the postmaster, whose protection they would inherit.
         environment = {"PG_OOM_ADJUST_FILE": "/proc/self/oom_score_adj"}
         done = self._run(permitted(argv), timeout=self._left(), env=environment)
         if self._processes.postmaster() is None:
-            raise PghaError(f"Cannot start PostgreSQL: see {one.logfile}", said=done.stderr)
+            raise PghaError(f"Cannot start PostgreSQL: see {instance.log_file}", said=done.stderr)
 
     def start(self) -> Exit:
         """Start PostgreSQL as a standby."""
@@ -128,9 +127,9 @@ class Resource:
             # After a DC election Pacemaker repeats a start.
             return Exit.SUCCESS if self.monitor(probe=False) is Exit.SUCCESS else Exit.ERROR
         if self._processes.has_single_user() or not self._processes.kill():
-            raise PghaError(f"Cannot start PostgreSQL: another process is using {self._instance.pgdata}")
+            raise PghaError(f"Cannot start PostgreSQL: another process is using {self._instance.data_directory}")
         if not (self._instance.data / "global" / "pg_control").exists():
-            raise PghaError(f"Cannot start PostgreSQL: {self._instance.pgdata} holds no data")
+            raise PghaError(f"Cannot start PostgreSQL: {self._instance.data_directory} holds no data")
         self._must_not_be_locked_out(self._refreshed() if self._instance.lock.exists() else self._store.record())
         with self._store.locked():
             self._prepare_standby()
@@ -212,7 +211,7 @@ class Resource:
         """Wait for the postmaster to fork a backend, which needs no connection slot."""
         if self._store.hangs.exists() and requests.ask(self._store.socket, requests.REFRESH, REFRESH_SECONDS):
             raise PghaError(text_of(self._store.hangs) or "PostgreSQL has completed no query or no commit")
-        place = f"{self._instance.socketdir}/.s.PGSQL.{self._instance.pgport}"
+        place = self._instance.socket
         while self._processes.postmaster() and self._processes.status() == "ready" and not forks(place, self._left()):
             if time.monotonic() > self._ends:
                 raise PghaError("PostgreSQL accepts no connection")
@@ -267,9 +266,12 @@ def _report(reason: str) -> None:
 
 
 def _act(action: str, environment: Mapping[str, str]) -> Exit:
-    given = {one.name: value for one in fields(Instance) if (value := environment.get(f"OCF_RESKEY_{one.name}"))}
-    if missing := [name for name in metadata.REQUIRED if name not in given]:
+    given = {name: value for name in LOCATING if (value := environment.get(f"OCF_RESKEY_{name}"))}
+    if missing := [name for name in REQUIRED if name not in given]:
         _report(f"The parameter {missing[0]} is missing")
+        return Exit.INVALID_ARGUMENTS
+    if "pgport" in given and not given["pgport"].isdecimal():
+        _report("The parameter pgport is not a number")
         return Exit.INVALID_ARGUMENTS
     settings = Settings.load(Path(environment.get("OCF_RESKEY_settings") or PATH))
     if action == "validate-all":
@@ -283,7 +285,7 @@ def _act(action: str, environment: Mapping[str, str]) -> Exit:
         # A standby cluster's PostgreSQL is not Pacemaker's to stop.
         return Exit.NOT_RUNNING if action == "monitor" else Exit.SUCCESS
     resource = Resource(
-        settings, Instance(**given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000
+        settings, settings.instance(given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000
     )
     if action == "monitor":
         return resource.monitor(probe=not int(environment.get("OCF_RESKEY_CRM_meta_interval", "0")))
@@ -296,6 +298,8 @@ def main(arguments: Sequence[str]) -> int:
     """Run one action."""
     action = arguments[0] if len(arguments) == 1 else ""
     if action == "meta-data":
+        from . import metadata  # noqa: PLC0415  # no action of a failover needs it
+
         sys.stdout.write(metadata.text())
     if action in ("meta-data", "notify"):
         return Exit.SUCCESS

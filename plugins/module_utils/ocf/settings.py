@@ -14,11 +14,22 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..postgres.instance import Instance
 from ..postgres.local.processes import SUBSCRIBES
 from .core.model import Policy
 from .requests import RUN_DIRECTORY
 
 PATH = Path("/etc/pgha/pgsql.json")
+LOCATING = {
+    "pgdata": "data_directory",
+    "config": "config_file",
+    "logfile": "log_file",
+    "pgport": "port",
+    "socketdir": "socket_directory",
+    "tmpdir": "resource_directory",
+}
+"""The parameters of the resource that locate PostgreSQL, and their fields. Pacemaker restarts it when they change."""
+REQUIRED = ("pgdata", "config", "logfile")
 
 
 @dataclass(frozen=True)
@@ -72,27 +83,12 @@ class Settings:
         """The other database nodes."""
         return [name for name in self.addresses if name != self.name]
 
+    def instance(self, parameters: Mapping[str, str]) -> Instance:
+        """Return the PostgreSQL that the parameters of the resource locate."""
+        located = {key: parameters.get(name) for name, key in LOCATING.items()}
+        return Instance.of({**located, "bin_directory": self.bin_directory, "owner": self.owner})
 
-@dataclass(frozen=True)
-class Instance:
-    """The parameters of the resource that locate PostgreSQL. Pacemaker restarts it when they change.
 
-    :ivar tmpdir: the directory of PGSQL.lock, and of the two files that postgresql.conf includes.
-    """
-
-    pgdata: str
-    config: str
-    logfile: str
-    pgport: str = "5432"
-    socketdir: str = "/var/run/postgresql"
-    tmpdir: str = "/var/lib/pgha"
-
-    @property
-    def data(self) -> Path:
-        """The data directory."""
-        return Path(self.pgdata)
-
-    @property
-    def lock(self) -> Path:
-        """Marks a primary, a former one that did not shut down cleanly, or a standby that has diverged."""
-        return Path(self.tmpdir, "PGSQL.lock")
+def parameters_of(instance: Instance) -> dict[str, str]:
+    """Return the parameters of the resource that locate a PostgreSQL."""
+    return {name: str(getattr(instance, key)) for name, key in LOCATING.items()}

@@ -12,12 +12,12 @@ import contextlib
 import json
 import os
 from collections.abc import Callable
-from dataclasses import asdict
 from pathlib import Path
 
 from ..common.files import file_lock
 from ..common.unknown import Unknown
 from ..migrations.ocf_files import newest_record
+from ..postgres.instance import Instance
 from ..postgres.local.processes import Processes
 from ..postgres.shutdown import text_of
 from ..runtime import records
@@ -26,7 +26,7 @@ from .core.decide import may_be_primary
 from .core.model import Record
 from .core.serialization import read_record, record_text
 from .requests import DEMOTED, FENCED
-from .settings import Instance, Settings
+from .settings import REQUIRED, Settings, parameters_of
 
 
 class Store:
@@ -51,7 +51,7 @@ class Store:
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
         self.fenced, self.restarting = self._run / FENCED, self._run / "restarting"
         self._copy, self._node = self._run / "record.json", f"{settings.name} {settings.addresses.get(settings.name)}"
-        self._name, self._subscribes = settings.name, Path(settings.subscribes_file)
+        self._settings, self._subscribes = settings, Path(settings.subscribes_file)
 
     def prepare(self) -> None:
         """Create the directories."""
@@ -128,18 +128,20 @@ class Store:
         A subscription may then have confirmed rows that no standby has. See docs/adr/subscriptions.md.
         """
         runs = self._subscribes.exists() and bool(self.token()) and processes.has_pid_file()
-        return runs and not processes.is_standby() and may_be_primary(self.record(), self._name)
+        return runs and not processes.is_standby() and may_be_primary(self.record(), self._settings.name)
 
     def instance(self) -> Instance | None:
-        """Return the parameters of the last action; None before Pacemaker's first probe."""
+        """Return the PostgreSQL of the last action; None before Pacemaker's first probe."""
         with contextlib.suppress(ValueError, TypeError):
-            return Instance(**json.loads(text_of(self._instance)))
+            parameters = dict(json.loads(text_of(self._instance)))
+            if parameters.keys() >= set(REQUIRED):
+                return self._settings.instance(parameters)
         return None
 
     def set_instance(self, instance: Instance) -> None:
         """Tell pgha-guard where PostgreSQL is."""
         if self.instance() != instance:
-            records.publish(self._instance, json.dumps(asdict(instance)))
+            records.publish(self._instance, json.dumps(parameters_of(instance)))
 
     def sender_pids(self) -> list[int] | None:
         """Return the processes that a shutdown must spare; None if they are not known."""

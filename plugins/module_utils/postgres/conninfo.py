@@ -24,6 +24,7 @@ from ..runtime import site_state
 from . import pgdata
 from .config import auto_conf
 from .gateway import Session
+from .instance import Instance
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"
 _PAIR = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)")
@@ -60,17 +61,16 @@ def store(path: Path, options: str, *, only_longer: bool, check: bool) -> bool:
     return True
 
 
-def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
+def apply(given: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
     """Apply the options to a running standby; return whether its connection changed."""
-    data = Path(instance["data_directory"])
+    instance = Instance.of(given)
+    data = instance.data
     if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
         return False
     if site_state.read().phase.unmanaged:
         # Its stream from the other site has timeouts of its own.
         return False
-    owner = instance["owner"]
-    login = {"host": instance["socket_directory"], "port": instance["port"]} | ({"user": owner} if owner else {})
-    with Session(owner=owner, **login) as session:
+    with Session(**instance.owner_login()) as session:
         before, source = next(iter(session.ask(IN_EFFECT)), ("", None))
         after = merged(before, options)
         if not before or after == before or (only_longer and sender_timeout(after) < sender_timeout(before)):
@@ -79,7 +79,7 @@ def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check
             raise PghaError("primary_conninfo is not set in a configuration file.", next_step="rebuild this standby")
         if not check:
             # PostgreSQL's user owns the directory and could plant a symbolic link, so do not write as root.
-            with acting_as(owner):
+            with acting_as(instance.owner):
                 edit(Path(source), lambda text: auto_conf.assigned(text, {"primary_conninfo": after}))
             session.ask("SELECT pg_reload_conf()")
     return True

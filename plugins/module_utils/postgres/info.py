@@ -18,6 +18,7 @@ from ..common.runner import Runner, run
 from . import gateway, pgdata
 from .config import auto_conf, configured, process_limits
 from .disk_space import file_systems
+from .instance import SOCKET_DIRECTORY, Instance
 from .model import HALF_REWOUND, REPLAYS, SOME_COMMITS, Control, Lsn
 from .wal import wal_extent
 
@@ -82,7 +83,7 @@ FROM pg_db_role_setting, unnest(setconfig) AS line WHERE line ~ '^synchronous_co
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "data_directory": {"type": "path", "required": True},
     "bin_directory": {"type": "path", "required": True},
-    "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+    "socket_directory": {"type": "path", "default": SOCKET_DIRECTORY},
     "port": {"type": "int", "default": 5432},
     "owner": {"type": "str", "default": ""},
 }
@@ -213,19 +214,9 @@ def _with_wal(
     return {**found, "timeline": wal.history.timeline, "lsn": str(wal.end), "wal": wal.as_result()}
 
 
-def observe(
-    data_directory: Path,
-    bin_directory: Path,
-    socket_directory: str,
-    port: int,
-    *,
-    owner: str = "",
-    runner: Runner = run,
-) -> dict[str, Any]:
-    """Return a server's state. A stopped, missing or hung server is a result, not an error.
-
-    :param owner: the operating system user to connect as; empty for the current user.
-    """
+def observe(instance: Instance, runner: Runner = run) -> dict[str, Any]:
+    """Return a server's state. A stopped, missing or hung server is a result, not an error."""
+    data_directory, bin_directory = instance.data, instance.binaries
     try:
         control = pgdata.control(data_directory, bin_directory, runner)
         problem = HALF_REWOUND if pgdata.half_rewound(data_directory) else ""
@@ -241,12 +232,11 @@ def observe(
     offline |= {"problem": problem or offline["problem"], **on_disk}
     pid = pgdata.postmaster_pid(data_directory)
     if pid is None:
-        holder = pgdata.holder([Path(socket_directory), SOURCE_BUILD_SOCKETS], port)
+        holder = pgdata.holder([Path(instance.socket_directory), SOURCE_BUILD_SOCKETS], instance.port)
         return _with_wal({**offline, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
-    login = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
     try:
         statements = [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING, configured.CONFIGURED, UNARCHIVED]
-        *results, values, (unarchived,) = gateway.query(login, statements, QUERY_SECONDS)
+        *results, values, (unarchived,) = gateway.query(instance.owner_login(), statements, QUERY_SECONDS)
     except PghaError as error:
         said = REPLAYS if pgdata.replays(data_directory) else (error.said or error.message).strip()
         offline |= {"running": True, "role": "not answering", "problem": said}
@@ -262,13 +252,7 @@ def observe_params(given: Mapping[str, Any]) -> dict[str, Any]:
     :raises PghaError: the current user cannot read the data directory.
     """
     try:
-        return observe(
-            Path(given["data_directory"]),
-            Path(given["bin_directory"]),
-            given["socket_directory"],
-            given["port"],
-            owner=given["owner"],
-        )
+        return observe(Instance.of(given))
     except OSError as refused:
         raise PghaError(
             "The data directory cannot be read.", said=str(refused), next_step="run this as the PostgreSQL user"

@@ -17,7 +17,6 @@ from typing import Any
 
 SOCKET_DIRECTORY = "/var/run/postgresql"
 PASSWORD_FILE = "/var/lib/postgresql/.pgpass"
-SUPERUSER = "postgres"
 
 
 @dataclass(frozen=True)
@@ -53,8 +52,9 @@ class Instance:
     def of(cls, values: Mapping[str, Any]) -> Instance:
         """Read settings or module options. Other keys are ignored, and a number may be a string."""
         given = {field.name: values[field.name] for field in fields(cls) if values.get(field.name) is not None}
-        numbers = {name: int(given[name]) for name in ("port", "version") if name in given}
-        return cls(**(given | numbers))
+        for name in given.keys() & {"port", "version"}:
+            given[name] = int(given[name])
+        return cls(**given)
 
     @property
     def data(self) -> Path:
@@ -90,7 +90,7 @@ class Instance:
         """Return the path of one of PostgreSQL's programs."""
         return str(self.binaries / name)
 
-    def login(self, user: str = SUPERUSER) -> dict[str, Any]:
+    def login(self, user: str = "postgres") -> dict[str, Any]:
         """Return libpq's parameters for a connection over the socket."""
         return {"host": self.socket_directory, "port": self.port, "user": user}
 

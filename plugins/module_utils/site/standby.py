@@ -31,6 +31,7 @@ from ..postgres import harmless_log, pgdata, server_log
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import QUERY_SECONDS
+from ..postgres.instance import Instance
 from ..postgres.local import limits, slots
 from ..postgres.local.link import open_session
 from ..postgres.local.poll import Poller
@@ -183,7 +184,9 @@ class Standby:
     def lacking_limits(self) -> dict[str, str]:
         """Return the limits that the source has raised above this node's. A hot standby pauses or fails on them."""
         config = self._config
-        return limits.lacking(self.conf, config.data, config.binaries, config.owner, self._run)
+        return limits.lacking(
+            Instance(str(config.data), config.bin_directory, config_file=str(self.conf), owner=config.owner), self._run
+        )
 
     def prepare(self) -> None:
         """Make the stopped data directory a standby's (S2) that can replay its WAL."""

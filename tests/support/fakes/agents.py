@@ -31,6 +31,15 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.loop im
 SECRET = "a secret of more than 32 characters"
 SECONDS = 10.0
 SHUTDOWN_CHECKPOINT_BYTES = 100
+INSTANCE = {
+    "data_directory": "/var/lib/postgresql/15/main",
+    "bin_directory": "/usr/lib/postgresql/15/bin",
+    "config_directory": "/etc/postgresql/15/main",
+    "socket_directory": "/var/run/postgresql",
+    "port": 5432,
+    "unit": "postgresql@15-main.service",
+    "pid_file": "/var/run/postgresql/15-main.pid",
+}
 STATUS: dict[str, Any] = {
     "name": "n1",
     "peer": "n2",
@@ -87,11 +96,7 @@ def settings(**changes: Any) -> dict[str, Any]:
         "stack": "keepalived",
         "strict": False,
         "fencing": True,
-        "port": 5432,
-        "data_directory": "/var/lib/postgresql/15/main",
-        "bin_directory": "/usr/lib/postgresql/15/bin",
-        "unit": "postgresql@15-main.service",
-        "socket_directory": "/var/run/postgresql",
+        "instance": INSTANCE,
         "conninfo": "host=10.1.0.12 user=pgha_replication",
         "slot": "pgha_n1",
         "peer_slot": "pgha_n2",

@@ -20,6 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
 
 
@@ -105,6 +106,9 @@ class FakeRunner:
         return found or Completed(0, "", "")
 
 
+INSTANCE = Instance("/var/lib/postgresql/15/main", unit="postgresql@15-main.service")
+
+
 @dataclass(frozen=True)
 class Settings:
     """The part of the configuration that the monitor and the executor read."""
@@ -113,12 +117,9 @@ class Settings:
     peer: str = "n2"
     strict: bool = False
     fencing: bool = True
-    unit: str = "postgresql@15-main.service"
     peer_slot: str = "pgha_n2"
     state_directory: str = "/nonexistent"
-    port: int = 5432
-    data_directory: str = "/var/lib/postgresql/15/main"
-    socket_directory: str = "/var/run/postgresql"
+    instance: Instance = INSTANCE
     uses_vrrp: bool = False
     peers: tuple[tuple[str, int], ...] = (("10.0.0.12", 5480), ("10.1.0.12", 5480))
     ping_targets: tuple[str, ...] = ("10.0.0.1", "10.0.0.2")

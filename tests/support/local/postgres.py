@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 
 from ..servers.lab import wait_until
@@ -47,6 +48,12 @@ class LocalPostgres:
     def data(self) -> Path:
         """Its data directory."""
         return self.directory / self.name
+
+    @property
+    def instance(self) -> Instance:
+        """How the product describes it."""
+        data = str(self.data)
+        return Instance(data, str(self.bin), data, self.port, str(self.directory))
 
     @property
     def login(self) -> dict[str, Any]:

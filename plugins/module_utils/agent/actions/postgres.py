@@ -29,7 +29,7 @@ from ...runtime import reserve
 from ..config import Config
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import standby_names
-from ..monitor.sessions import HELPER, HELPER_SECONDS, ROLE, socket_of
+from ..monitor.sessions import HELPER, HELPER_SECONDS, ROLE
 
 SYSTEMCTL = ["sudo", "-n", "/usr/bin/systemctl"]
 POLL_SECONDS = 0.02
@@ -89,7 +89,7 @@ class LocalPostgres:
 
     def systemctl(self, *arguments: str) -> Completed:
         """Run systemctl on PostgreSQL's unit."""
-        return self._runner([*SYSTEMCTL, *arguments, self.settings.unit], timeout=COMMAND_SECONDS)
+        return self._runner([*SYSTEMCTL, *arguments, self.settings.instance.unit], timeout=COMMAND_SECONDS)
 
     def kill_hung(self) -> None:
         """Kill a PostgreSQL that acts on no signal. This starts no program, which a hung disk might not deliver."""
@@ -116,7 +116,7 @@ class LocalPostgres:
 
     def accepts_connections(self) -> bool:
         """Return whether PostgreSQL has finished starting."""
-        response = ping_socket(socket_of(self.settings), ROLE, "postgres", QUERY_SECONDS)
+        response = ping_socket(self.settings.instance.socket, ROLE, "postgres", QUERY_SECONDS)
         return response in (StartupResponse.READY, StartupResponse.REFUSED)
 
     def checkpoint(self) -> None:
@@ -182,7 +182,7 @@ class PostgresAction:
             self._check_preempted()
             done = self._server.systemctl("start", "--no-block")
             if done.rc != 0:
-                raise PghaError(f"{self._settings.unit} cannot be started.", said=done.stderr)
+                raise PghaError(f"{self._settings.instance.unit} cannot be started.", said=done.stderr)
             self._until(self._runs, BEGIN_SECONDS, "the postmaster is running")
             self._server.start_pending = False
         finally:

@@ -44,9 +44,11 @@ from ...common.wait import wait_until
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
 from ...fencing.race import OFF_FACTOR
+from ...migrations import instance_files
 from ...postgres import conninfo, pgdata, shutdown
 from ...postgres.config import auto_conf
 from ...postgres.gateway import Session
+from ...postgres.instance import Instance
 from ...postgres.local import limits, promotion, slots
 from ...postgres.local.processes import Processes
 from ...postgres.local.promotion import TERMINATE_BLOCKERS
@@ -83,9 +85,13 @@ BEGIN_SECONDS = 30.0
 """The longest time from a switchover's checkpoint to its shutdown."""
 
 
+def _instance(config: Mapping[str, Any]) -> Instance:
+    return Instance.of(instance_files.of_agent(config))
+
+
 def follow(config: Mapping[str, Any]) -> None:
     """Configure the data directory as a standby. Refuses while PostgreSQL is running."""
-    data = Path(config["data_directory"])
+    data = _instance(config).data
     prepare_standby(data)
     # After a later promotion the node must not wait for a standby that it does not have.
     rest = auto_conf.assigned(auto_conf.read(data), {"synchronous_standby_names": ""})
@@ -95,9 +101,7 @@ def follow(config: Mapping[str, Any]) -> None:
 
 def raise_limits(config: Mapping[str, Any], *, standby: bool) -> None:
     """Write the options of the next start. As root, because systemd passes that file to commands of root."""
-    data, instance = Path(config["data_directory"]), str(config["unit"]).removesuffix(".service").partition("@")[2]
-    main = Path("/etc/postgresql", *instance.split("-", 1), "postgresql.conf")
-    lacking = limits.lacking(main, data, Path(config["bin_directory"]), OWNER, run) if standby else {}
+    lacking = limits.lacking(_instance(config), run) if standby else {}
     options = " ".join(f"-o --{name}={value}" for name, value in lacking.items())
     # A full /run must not prevent the start.
     with contextlib.suppress(OSError):
@@ -105,8 +109,7 @@ def raise_limits(config: Mapping[str, Any], *, standby: bool) -> None:
 
 
 def _as_superuser(config: Mapping[str, Any]) -> Session:
-    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
-    return Session(**connection, application_name="pgha-agent-hand")
+    return Session(**_instance(config).owner_login(), application_name="pgha-agent-hand")
 
 
 def promote(config: Mapping[str, Any]) -> None:
@@ -137,10 +140,10 @@ def promote(config: Mapping[str, Any]) -> None:
 
 def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
     """Return the control data of a stopped PostgreSQL."""
-    data = Path(config["data_directory"])
-    found = None
+    instance = _instance(config)
+    data, found = instance.data, None
     if not (running := pgdata.in_use(data)):
-        found = pgdata.control(data, Path(config["bin_directory"]), runner)
+        found = pgdata.control(data, instance.binaries, runner)
     return {
         "running": running,
         "state": found.state.value if found else "",
@@ -154,7 +157,7 @@ def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
 
 def kill(config: Mapping[str, Any]) -> None:
     """Kill the processes that work in the data directory: SIGQUIT first, then SIGKILL."""
-    if not (processes := Processes(Path(config["data_directory"]))).kill():
+    if not (processes := Processes(_instance(config).data)).kill():
         raise PghaError("PostgreSQL processes could not be killed.", said=str(processes.all()))
 
 
@@ -179,7 +182,7 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
     if not spared:
         return
     call = ["systemd-run", "--quiet", "--collect", f"--uid={OWNER}", "--property=SyslogIdentifier=pgha-shutdown"]
-    call += [sys.executable, "-IS", shutdown.__file__, str(config["data_directory"]), "--archive-rest"]
+    call += [sys.executable, "-IS", shutdown.__file__, _instance(config).data_directory, "--archive-rest"]
     call += [f"--archiver-seconds={ARCHIVER_SECONDS}", f"--begins-within={BEGIN_SECONDS}"]
     done = runner([*call, "--spare", *map(str, spared), "--first", *map(str, first)], timeout=END_SECONDS)
     if done.rc != 0:
@@ -188,7 +191,7 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
 
 def set_synchronous(config: Mapping[str, Any], *, on: bool) -> None:
     """Write what ALTER SYSTEM would. Only with allow_alter_system off, where PostgreSQL does not write this file."""
-    data, name = Path(config["data_directory"]), "synchronous_standby_names"
+    data, name = _instance(config).data, "synchronous_standby_names"
     line = f"{name} = '\"{config['peer']}\"'\n" if on else ""
     auto_conf.replace(data, auto_conf.without(auto_conf.read(data), lambda found: found == name) + line)
 
@@ -324,7 +327,7 @@ def run_verb(arguments: Sequence[str]) -> str:
         return ""
     if list(arguments) in (["limits"], ["follow"]):
         follows = arguments[0] == "follow"
-        raise_limits(config, standby=follows or Processes(Path(config["data_directory"])).is_standby())
+        raise_limits(config, standby=follows or Processes(_instance(config).data).is_standby())
         if not follows:
             return ""
     if list(arguments) in (["sync", "on"], ["sync", "off"]):

@@ -32,7 +32,7 @@ from ...runtime.loop import Worker
 from ..config import Config
 from ..core.model import Postgres, Timing
 from .health_query import LocalState, Progress, of_primary, of_standby
-from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE, socket_of
+from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE
 
 WAITING_HELPER = [*HELPER, "control", "wait"]
 PERIOD_SECONDS = 0.4
@@ -83,7 +83,7 @@ class PostgresMonitor:
 
     def __init__(
         self,
-        instance: Config,
+        config: Config,
         names: tuple[str, str],
         processes: Processes,
         sync_proof: SyncProofHolder,
@@ -94,7 +94,7 @@ class PostgresMonitor:
         clock: Callable[[], float] = time.monotonic,
         slow_seconds: float = Timing.slow_write_timeout,
     ) -> None:
-        self._instance, self._peer, self._processes, self._sync_proof = instance, names[1], processes, sync_proof
+        self._config, self._peer, self._processes, self._sync_proof = config, names[1], processes, sync_proof
         self._runner, self._link, self._wake, self._clock = runner, Poller(connect), wake, clock
         self._write_probe = WriteProbe(
             (PROBE_QUERY, names[:1]),
@@ -190,14 +190,14 @@ class PostgresMonitor:
         except PghaError as silent:
             message = silent.said or silent.message
             return of_startup_response(
-                ping_socket(socket_of(self._instance), ROLE, "postgres", QUERY_SECONDS / 2), message
+                ping_socket(self._config.instance.socket, ROLE, "postgres", QUERY_SECONDS / 2), message
             )
         now = self._clock()
         if row.recovering:
             return of_standby(row, self._progress, now)
         if self.peer_is_standby:
             with contextlib.suppress(PghaError):
-                slots.create(self._link, [self._instance.peer_slot], row.slots)
+                slots.create(self._link, [self._config.peer_slot], row.slots)
         self.note_flushed(row.position)
         self._backlog.observe(row.position, row.confirmed(self._peer), now)
         local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now, peer=self._peer)

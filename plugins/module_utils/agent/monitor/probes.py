@@ -213,7 +213,7 @@ class Probes:
         return True if any(one is not Answer.NONE for one in results) else answered(pings)
 
     def _ping_peer(self, peer: Endpoint) -> Answer:
-        return self._tcp_ping(peer[0], self._settings.port, TCP_PING_SECONDS)
+        return self._tcp_ping(peer[0], self._settings.instance.port, TCP_PING_SECONDS)
 
     def probe_client_network(self) -> None:
         """Ping the targets if due. While the first one responds, it is the only one pinged."""

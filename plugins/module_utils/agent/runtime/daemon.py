@@ -33,7 +33,7 @@ from ..core.model import StateRecord
 from ..monitor.collector import StateCollector
 from ..monitor.postgres_monitor import PostgresMonitor
 from ..monitor.probes import Probes
-from ..monitor.sessions import connector, pid_file_of
+from ..monitor.sessions import connector
 from .events import EventLog, format_line
 from .loop import Collector, Service, VipPlacement
 
@@ -44,8 +44,9 @@ def node_components(
     config: Config, log_vip_change: Callable[[str], None] = lambda text: None, runner: Runner = run_command
 ) -> tuple[StateCollector, ActionExecutor, VipManager]:
     """Return the components that work on a real node: state collector, action executor and VIP manager."""
-    connect, sync_proof = connector(config), SyncProofHolder()
-    processes = Processes(Path(config.data_directory), config.unit, pid_file_of(config))
+    instance = config.instance
+    connect, sync_proof = connector(instance), SyncProofHolder()
+    processes = Processes(instance.data, instance.unit, Path(instance.pid_file))
     collector = StateCollector(
         lambda wake: PostgresMonitor(
             config,

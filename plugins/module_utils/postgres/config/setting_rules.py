@@ -14,6 +14,7 @@ import math
 import stat
 from collections.abc import Callable
 
+from ..instance import SOCKET_DIRECTORY
 from .setting_values import integer, word
 
 Accepts = Callable[[object], bool]
@@ -30,7 +31,7 @@ def within(unit: str, least: float, most: float = math.inf) -> Accepts:
 
 
 def _has_default_socket(value: object) -> bool:
-    return "/var/run/postgresql" in (one.strip().strip('"').rstrip("/") for one in str(value).split(","))
+    return SOCKET_DIRECTORY in (one.strip().strip('"').rstrip("/") for one in str(value).split(","))
 
 
 def _admits_others(value: object) -> bool:
@@ -52,7 +53,7 @@ OWNED: dict[str, tuple[Accepts, str]] = {
     ),
     "unix_socket_directories": (
         _has_default_socket,
-        "include /var/run/postgresql, where the cluster manager connects",
+        f"include {SOCKET_DIRECTORY}, where the cluster manager connects",
     ),
     "ssl": (_ON, "standbys stream over TLS"),
     "ssl_cert_file": (_UNSET, _AUTHORITY),

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping
-from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import Runner, as_user
@@ -21,15 +20,16 @@ from ...model.settings import HOT_STANDBY_LIMITS
 from .. import pgdata
 from ..config import conf_lines
 from ..config.setting_values import integer
+from ..instance import Instance
 
 
-def lacking(config_file: Path, data: Path, binaries: Path, owner: str, runner: Runner) -> dict[str, str]:
+def lacking(instance: Instance, runner: Runner) -> dict[str, str]:
     """Return the limits that the WAL needs higher than they are configured."""
     # A broken configuration or control file fails the start, with its own message.
     with contextlib.suppress(OSError, PghaError):
-        with acting_as(owner):
-            lines = conf_lines.in_effect(conf_lines.read(config_file, data))
-        control = pgdata.control(data, binaries, as_user(runner, owner))
+        with acting_as(instance.owner):
+            lines = conf_lines.in_effect(conf_lines.read(instance.postgresql_conf, instance.data))
+        control = pgdata.control(instance.data, instance.binaries, as_user(runner, instance.owner))
         wanted = HOT_STANDBY_LIMITS | {
             name: integer(line.value) or 0 for name, line in lines.items() if name in HOT_STANDBY_LIMITS
         }

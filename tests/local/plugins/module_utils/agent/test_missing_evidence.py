@@ -103,7 +103,7 @@ def test_a_heartbeat_that_omits_the_admission_does_not_give_it_up():
 
 def test_the_data_directory_shows_a_promotion_that_the_state_file_may_lack():
     def ran_as_primary(server):
-        found = privileged_helper.control({"data_directory": server.data, "bin_directory": server.bin})
+        found = privileged_helper.control({"instance": vars(server.instance)})
         return of_control(json.dumps(found)).ran_as_primary
 
     with local_postgres() as primary:

@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide impor
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.guard import Guard
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Monitor
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Instance, Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
 from ansible_collections.pgha.cluster.tests.support.local.disks import fill, small_disk
@@ -30,6 +30,11 @@ from ansible_collections.pgha.cluster.tests.support.local.postgres import local_
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 NAMES = ("n1", "n2")
+
+
+def instance_of(settings, data, home):
+    files = {"pgdata": str(data), "config": f"{data}/postgresql.conf", "logfile": f"{home}/log"}
+    return settings.instance({**files, "socketdir": str(home), "tmpdir": str(home)})
 
 
 class SteppedGuard(Guard):
@@ -63,9 +68,7 @@ class Pair:
                 name, str(first.bin), addresses, tolerance=600, conninfo="user=postgres", **places
             )
             data = home / "primary"
-            self.instances[name] = Instance(
-                str(data), f"{data}/postgresql.conf", f"{home}/log", "5432", str(home), str(home)
-            )
+            self.instances[name] = instance_of(self.settings[name], data, home)
         first.must("pg_basebackup", "-D", "n1/primary", "-c", "fast", "--no-sync")
         # The others are copies of the first, as after a clone.
         for name in names[1:]:
@@ -409,7 +412,7 @@ def test_a_winner_that_was_promoted_unseen_keeps_the_term(pair):
 def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(tmp_path):
     place = str(tmp_path)
     settings = Settings("n2", place, dict.fromkeys(NAMES, place), owner="", timeouts_file=f"{place}/timeouts")
-    files = ConfFiles(settings, Instance(place, f"{place}/postgresql.conf", f"{place}/log", "5432", place, place))
+    files = ConfFiles(settings, instance_of(settings, place, place))
     assert files.set_upstream(Upstream("n1"))
     assert not files.set_upstream(Upstream("n1"))
     assert "application_name=n2" not in files.recovery.read_text()

@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, info, parse, pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import HALF_REWOUND, REPLAYS
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -50,7 +51,7 @@ def observed(tmp_path: Path, version: str = "15", situation: str = "stopped-prim
     ) -> Completed:
         return Completed(0, printed, "")
 
-    return info.observe(data, tmp_path, "/nowhere", 5432, runner=tool)
+    return info.observe(Instance(str(data), str(tmp_path), socket_directory="/nowhere", owner=""), runner=tool)
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -173,5 +174,5 @@ def test_an_interrupted_rewind_is_reported(tmp_path: Path) -> None:
 
 def test_a_placeholder_directory_holds_no_data(tmp_path: Path) -> None:
     (tmp_path / "PG_VERSION").write_text("17\n")
-    found = info.observe(tmp_path, tmp_path, "/nowhere", 5432)
+    found = info.observe(Instance(str(tmp_path), str(tmp_path), socket_directory="/nowhere", owner=""))
     assert (found["role"], found["system_identifier"], found["problem"]) == ("none", None, "")

@@ -79,7 +79,7 @@ def test_the_options_for_passwords_are_accepted(standby: LocalPostgres) -> None:
 
 
 def test_status_can_observe_such_a_server(standby: LocalPostgres) -> None:
-    found = info.observe(standby.data, standby.bin, str(standby.directory), standby.port, owner="postgres")
+    found = info.observe(standby.instance)
     assert found["role"] == "standby", found["problem"]
 
 

@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import C
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations.agent_files import renamed_timing
-from ansible_collections.pgha.cluster.tests.support.fakes.agents import SECRET, settings
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import INSTANCE, SECRET, settings
 
 
 def error_of(data: Any) -> str:
@@ -44,17 +44,24 @@ def test_numbers_may_be_strings() -> None:
     """ansible-core before 2.19 renders a templated number as a string."""
     write = {"ip": "10.0.0.100", "kind": "write"}
     listen = [["10.0.0.11", "5480"], ["10.1.0.11", "5480"]]
-    written = settings(port="5432", listen=listen, addresses=[write | {"prefix": "24"}])
-    assert config_of(written) == config_of(settings(port=5432, addresses=[write | {"prefix": 24}]))
+    written = settings(instance=INSTANCE | {"port": "5432"}, listen=listen, addresses=[write | {"prefix": "24"}])
+    assert config_of(written) == config_of(settings(addresses=[write | {"prefix": 24}]))
+
+
+def test_the_instance_is_read_from_the_keys_of_earlier_releases() -> None:
+    stored = {key: INSTANCE[key] for key in ("data_directory", "bin_directory", "socket_directory", "unit")}
+    earlier = {**settings(), **stored, "port": "5432"}
+    del earlier["instance"]
+    assert config_of(earlier) == config_of(settings())
 
 
 def test_the_secret_is_never_printed() -> None:
     assert SECRET not in repr(config_of(settings()))
-    assert SECRET not in error_of(settings(port="x"))
+    assert SECRET not in error_of(settings(instance=INSTANCE | {"port": "x"}))
 
 
 def test_all_errors_are_reported_together() -> None:
-    data = settings(port="5432/tcp", strict="yes", listen=[["10.0.0.11", 70000]])
+    data = settings(instance=INSTANCE | {"port": "5432/tcp"}, strict="yes", listen=[["10.0.0.11", 70000]])
     del data["secret"]
     message = error_of(data)
     assert "secret is missing" in message
@@ -68,7 +75,9 @@ def test_all_errors_are_reported_together() -> None:
     [
         ({"name": ""}, "name is empty"),
         ({"name": 5}, "name must be a string"),
-        ({"port": True}, "port must be an integer"),
+        ({"instance": INSTANCE | {"port": True}}, "instance.port must be an integer"),
+        ({"instance": {"port": 5432}}, "instance.data_directory is missing"),
+        ({"instance": []}, "instance must be a mapping"),
         ({"secret": "short"}, "secret must have at least 32 characters"),
         ({"stack": "drbd"}, "stack must be one of keepalived, vote"),
         ({"listen": "10.0.0.11"}, "listen must be a list"),

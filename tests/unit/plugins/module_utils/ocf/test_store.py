@@ -97,3 +97,18 @@ def test_damaged_files_of_this_boot_are_ignored(settings):
         Path(settings.run_directory, name).write_text("{")
     store = Store(settings)
     assert (store.read(), store.instance(), store.sender_pids()) == (RECORD, None, None)
+
+
+def test_the_instance_is_stored_as_the_parameters_that_every_release_reads(settings):
+    parameters = {"pgdata": "/d", "config": "/c/main.conf", "logfile": "/l", "pgport": "5433"}
+    parameters |= {"socketdir": "/s", "tmpdir": "/t"}
+    store = Store(settings)
+    store.prepare()
+    store.set_instance(settings.instance(parameters))
+    assert json.loads(Path(settings.run_directory, "instance.json").read_text()) == parameters
+    found = store.instance()
+    assert (found.socket, found.postgresql_conf, found.lock) == (
+        "/s/.s.PGSQL.5433",
+        Path("/c/main.conf"),
+        Path("/t/PGSQL.lock"),
+    )

@@ -44,17 +44,15 @@ def config(tmp_path: Path) -> dict[str, Any]:
     (data / "global/pg_control").touch()
     return {
         "peer": "n2",
-        "data_directory": str(data),
-        "bin_directory": str(tmp_path),
+        "instance": {"data_directory": str(data), "bin_directory": str(tmp_path), "config_directory": "/nonexistent"},
         "conninfo": "host=10.0.0.12",
         "slot": "pgha_n1",
         "peer_slot": "pgha_n2",
-        "unit": "postgresql@15-unused.service",
     }
 
 
 def test_follow_configures_a_stopped_server_as_a_standby(config: dict[str, Any]) -> None:
-    data = Path(config["data_directory"])
+    data = Path(config["instance"]["data_directory"])
     (data / "recovery.signal").touch()
     follow(config)
     text = (data / "postgresql.auto.conf").read_text()
@@ -67,7 +65,7 @@ def test_follow_configures_a_stopped_server_as_a_standby(config: dict[str, Any])
 
 
 def test_a_standby_keeps_no_wal_for_the_primary(config: dict[str, Any]) -> None:
-    slots = Path(config["data_directory"]) / "pg_replslot"
+    slots = Path(config["instance"]["data_directory"]) / "pg_replslot"
     for name in ("pgha_n2", "pgha_n2.tmp", "warehouse"):
         (slots / name).mkdir(parents=True)
         (slots / name / "state").touch()
@@ -80,12 +78,12 @@ def test_follow_refuses_a_running_server(config: dict[str, Any], monkeypatch: py
     monkeypatch.setattr(pgdata, "in_use", lambda _data: True)
     with pytest.raises(PghaError, match="is running"):
         follow(config)
-    assert not (Path(config["data_directory"]) / "standby.signal").exists()
+    assert not (Path(config["instance"]["data_directory"]) / "standby.signal").exists()
 
 
 @pytest.mark.parametrize("state", ["empty", "half rewound"])
 def test_follow_refuses_an_incomplete_data_directory(config: dict[str, Any], state: str) -> None:
-    data = Path(config["data_directory"])
+    data = Path(config["instance"]["data_directory"])
     if state == "empty":
         (data / "global/pg_control").unlink()
     else:
@@ -100,9 +98,9 @@ def test_follow_refuses_an_incomplete_data_directory(config: dict[str, Any], sta
     ("name", "clean"), [("stopped-primary", True), ("crashed-primary", False), ("crashed-standby", False)]
 )
 def test_control_reports_a_stopped_server(config: dict[str, Any], version: str, name: str, clean: bool) -> None:
-    (Path(config["bin_directory"]) / "pg_controldata").touch()
+    (Path(config["instance"]["bin_directory"]) / "pg_controldata").touch()
     printed = (FIXTURES / version / f"controldata-{name}.txt").read_text()
-    result = control(config, FakeRunner({config["data_directory"]: Completed(0, printed, "")}))
+    result = control(config, FakeRunner({config["instance"]["data_directory"]: Completed(0, printed, "")}))
     assert (result["running"], result["clean"]) == (False, clean)
     assert result["checkpoint"] > 0
 
@@ -295,7 +293,7 @@ def test_it_promotes_only_the_winner_of_the_term(config: dict[str, Any], tmp_pat
     """S1."""
     with local_postgres() as primary:
         server = primary.standby()
-        config |= {"data_directory": str(server.data), "socket_directory": str(server.directory), "port": server.port}
+        config["instance"] = vars(server.instance)
         config |= {"state_directory": str(tmp_path), "strict": strict}
         store_record(tmp_path / "record.json", StateRecord(role=Role.STANDBY), "")
         with pytest.raises(PghaError, match="has not won"):

@@ -218,9 +218,7 @@ def test_a_standby_starts_with_the_limits_of_its_wal(pair):
     assert not standby.restarts()
     assert "recovery aborted" in server_log.causes(server_log.tail(standby.log))["start"]
     server = standby.server
-    assert limits.lacking(server.data / "postgresql.conf", server.data, server.bin, "postgres", run) == {
-        "max_connections": "150"
-    }
+    assert limits.lacking(server.instance, run) == {"max_connections": "150"}
     server.must("pg_ctl", "start", "-D", server.data, "-l", standby.log, "-o", "-c max_connections=150")
     replayed(pair)
     assert "start" not in server_log.causes(server_log.tail(standby.log))

@@ -48,7 +48,7 @@ def _server(shared: LocalPostgres) -> Iterator[LocalPostgres]:
 
 
 def observed(server: LocalPostgres) -> dict[str, Any]:
-    return info.observe(server.data, server.bin, str(server.directory), server.port, owner="postgres")
+    return info.observe(server.instance)
 
 
 def judged(server: LocalPostgres, stack: str = "pacemaker") -> Messages:

@@ -4,6 +4,7 @@
 """The end of the WAL and the newest node, on real data directories that crashed, were promoted and diverged."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -20,8 +21,8 @@ FLUSHED = "SELECT pg_current_wal_flush_lsn()"
 TWO_SEGMENTS = ("BEGIN; INSERT INTO t VALUES (0); ROLLBACK", "SELECT pg_switch_wal()") * 2
 
 
-def seen(instance: LocalPostgres) -> dict[str, Any]:
-    return info.observe(instance.data, instance.bin, str(instance.directory), instance.port, owner="")
+def seen(server: LocalPostgres) -> dict[str, Any]:
+    return info.observe(replace(server.instance, owner=""))
 
 
 def named(*instances: LocalPostgres, recorded: str = "") -> str | None:

@@ -139,7 +139,7 @@ def test_a_failed_power_on_is_retried_and_reported() -> None:
 
 def test_sudoers_allows_exactly_the_commands_that_the_agent_runs() -> None:
     allowed = {
-        command.replace("{{ failover_agent_unit }}", Settings().unit)
+        command.replace("{{ failover_agent_unit }}", Settings().instance.unit)
         for command in yaml.safe_load(PRIVILEGES.read_text(encoding="utf-8"))["__failover_agent_sudo_commands"]
     }
     others = (

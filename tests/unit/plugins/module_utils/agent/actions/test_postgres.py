@@ -39,7 +39,11 @@ from tests.support.fakes.server import (
 )
 
 HERE, ANOTHER = Postmaster(100, 5000), Postmaster(200, 6000)
-SYSTEMCTL, HELPER, UNIT = "sudo -n /usr/bin/systemctl", "sudo -n /usr/lib/pgha/pgha-agent-hand", Settings().unit
+SYSTEMCTL, HELPER, UNIT = (
+    "sudo -n /usr/bin/systemctl",
+    "sudo -n /usr/lib/pgha/pgha-agent-hand",
+    Settings().instance.unit,
+)
 SET = "ALTER SYSTEM SET synchronous_standby_names = %s"
 
 

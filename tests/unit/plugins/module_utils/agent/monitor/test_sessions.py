@@ -14,13 +14,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import link as subject
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.link import code_of
 
-from tests.support.fakes.server import Settings, refusal, silence
+from tests.support.fakes.server import INSTANCE, refusal, silence
 
 
 def test_a_session_uses_the_agent_role(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: dict[str, object] = {}
     monkeypatch.setattr(subject, "Session", lambda **parameters: asked.update(parameters))
-    connector(Settings())("pgha", "-c synchronous_commit=local")
+    connector(INSTANCE)("pgha", "-c synchronous_commit=local")
     assert asked["host"] == "/var/run/postgresql"
     assert (asked["user"], asked["dbname"]) == ("pgha_agent", "pgha")
     assert asked["options"] == "-c synchronous_commit=local"
@@ -45,7 +45,7 @@ def test_a_replication_connection_is_the_fallback_when_no_slot_is_free(
 
     monkeypatch.setattr(subject, "Session", session)
     with contextlib.nullcontext() if "database" in tried else pytest.raises(PghaError, match="does not respond"):
-        connector(Settings())()
+        connector(INSTANCE)()
     assert asked == tried
 
 
@@ -53,7 +53,7 @@ def test_a_server_that_has_just_started_gets_an_ordinary_session(monkeypatch: py
     replication, ordinary = Mock(), Mock()
     starting = refusal(None, "the database system is starting up")
     monkeypatch.setattr(subject, "Session", Mock(side_effect=[starting, replication, ordinary]))
-    assert connector(Settings())() is ordinary
+    assert connector(INSTANCE)() is ordinary
     replication.close.assert_called_once_with()
 
 
@@ -65,7 +65,7 @@ def test_the_first_error_is_raised(monkeypatch: pytest.MonkeyPatch) -> None:
 
     monkeypatch.setattr(subject, "Session", session)
     with pytest.raises(PghaError) as refused:
-        connector(Settings())()
+        connector(INSTANCE)()
     assert code_of(refused.value) == "first"
 
 
