@@ -25,14 +25,13 @@ from ..module_utils.fencing.race import fence_delay
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
 from ..module_utils.inventory.failover.fencing_rules import fence_topology
-from ..module_utils.inventory.network import monitoring_layout
-from ..module_utils.inventory.network.ports import ports
+from ..module_utils.inventory.network.ports import firewall, ports
 from ..module_utils.inventory.network.rules import subnets_of
 from ..module_utils.inventory.postgresql.certificates import authority
 from ..module_utils.inventory.postgresql.layout_rules import layout_problems
 from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
-from ..module_utils.inventory.service import nfs_exports
+from ..module_utils.inventory.service.rules import export_primitives
 from ..module_utils.inventory.site import layout as site_layout
 from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
@@ -138,7 +137,7 @@ class Resolver:
 
     def export_primitives(self) -> list[dict[str, str]]:
         """Return the CIB resources of the NFS exports."""
-        return nfs_exports.primitives(self["service"].get("exports", ()) if self["service"] else ())
+        return export_primitives(self["service"].get("exports", ()) if self["service"] else ())
 
     def _fence_devices(self) -> list[dict[str, Any]]:
         return [vars(device) for device in devices_of(self["topology"]["fence_devices"])]
@@ -228,7 +227,7 @@ class Resolver:
         """Return this host's firewall rules for monitoring, backups and the other site."""
         values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
         allowed = self["health_sources"], self["metrics_sources"]
-        rules = monitoring_layout.firewall(self["topology"], self._host, values, *allowed)
+        rules = firewall(self["topology"], self._host, values, *allowed)
         if self["control_port"] and self._host in self["topology"]["database"]:
             nodes = self["topology"]["database_addresses"]
             rules.append({"name": "control", "protocol": "tcp", "ports": [str(self["control_port"])], "sources": nodes})

@@ -4,8 +4,6 @@
 """Readers that convert the accepted spellings of a structured ``pgha_*`` variable to its canonical value.
 
 Pure. A reader returns a value that it does not recognise unchanged, so that validation can quote it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -15,7 +13,7 @@ import shlex
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ..common.text import spellings
+from ..common.text import sizes, spellings
 from ..etcd import membership
 from ..postgres.config.conf_file import canonical_settings
 
@@ -233,3 +231,71 @@ def network_list(value: Any) -> list[Any]:
 def host_list(value: Any) -> list[Any]:
     """Read a list of host addresses."""
     return [spellings.host(host) for host in spellings.ip_list(value)]
+
+
+HAPROXY: Mapping[str, Any] = {"write_port": 5000, "read_port": 5001, "max_lag": "16MB"}
+PGBOUNCER: Mapping[str, Any] = {"port": 6432, "settings": {}}
+PGPOOL: Mapping[str, Any] = {"port": 9999, "settings": {}}
+
+
+def _pgbouncer_settings(value: Any) -> Any:
+    numbers = dict.fromkeys(("default_pool_size", "max_prepared_statements"), spellings.integer)
+    return fields(texts(value), pool_mode=spellings.keyword, **numbers)
+
+
+def haproxy(value: Any) -> Any:
+    """Read the settings of HAProxy."""
+    return feature(value, HAPROXY, write_port=spellings.integer, read_port=spellings.integer, max_lag=sizes.size)
+
+
+def pgbouncer(value: Any) -> Any:
+    """Read the settings of PgBouncer."""
+    return feature(value, PGBOUNCER, port=spellings.integer, settings=_pgbouncer_settings)
+
+
+def pgpool(value: Any) -> Any:
+    """Read the settings of Pgpool-II."""
+    return feature(value, PGPOOL, port=spellings.integer, settings=texts)
+
+
+_UNITS = {"s(ec(ond)?s?)?": 1, "m(in(ute)?s?)?": 60, "h((ou)?rs?)?": 3600, "d(ays?)?": 86400}
+
+
+def _delay(value: Any) -> Any:
+    """Return a time such as ``3600s``. A bare number has no unit that everyone would agree on, so it stays."""
+    text = str(spellings.text(value)).lower()
+    if re.fullmatch(r"0+|false|off|none|", text):
+        return "0s"
+    found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?([a-z]+)", text)
+    unit = found and next((size for name, size in _UNITS.items() if re.fullmatch(name, found[2])), None)
+    return f"{round(float(found[1]) * unit)}s" if found and unit else text
+
+
+def _hosts(value: Any) -> list[Any]:
+    return [spellings.keyword(host) for host in host_list(value)]
+
+
+def copy_of(value: Any) -> Any:
+    """Read the source of a copy; an empty mapping if there is none."""
+    if spellings.boolean(value) is False:
+        return {}
+    texts = dict.fromkeys(("stanza", "restore_to", "restore_point"), lambda one: str(spellings.text(one)))
+    return fields(value, **texts, pgbackrest=pgbackrest_options)
+
+
+def peer(value: Any) -> Any:
+    """Read the other site; an empty mapping if there is none."""
+    if spellings.boolean(value) is False:
+        return {}
+    return fields(
+        value,
+        **dict.fromkeys(("stanza", "user", "ca"), spellings.text),
+        cluster=spellings.keyword,
+        method=spellings.keyword,
+        sslmode=lambda mode: str(spellings.keyword(mode)).replace("_", "-"),
+        hosts=_hosts,
+        port=spellings.integer,
+        networks=network_list,
+        pgbackrest=pgbackrest_options,
+        apply_delay=_delay,
+    )

@@ -5,8 +5,6 @@
 
 Pure data. Normalisation, defaults, validation of choices and keys, the suggestions for unknown variables, and the
 variable reference in the manual all derive from it. Descriptions are Markdown.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -22,8 +20,6 @@ from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
 from . import readers
 from .backup import readers as backup_readers
 from .postgresql import application_readers
-from .proxy import readers as proxy_readers
-from .site import readers as site_readers
 
 PREFIX = "pgha_"
 
@@ -345,7 +341,7 @@ _CLUSTER = {
         "Makes a new cluster a [standby cluster](../guides/standby-cluster.md) of another cluster of ours (`cluster`, "
         "`hosts`), of any PostgreSQL (`hosts`, `user`, `password`) or of a repository (`stanza`, `pgbackrest`). "
         "A promotion needs no change to it.",
-        site_readers.peer,
+        readers.peer,
         default={},
         keys={
             **_PEER_KEYS,
@@ -361,7 +357,7 @@ _CLUSTER = {
         "dict",
         "Starts a new cluster as a [copy of another's backup](../guides/backups.md#a-copy-for-staging-or-an-audit). "
         "It has no effect once the cluster has data.",
-        site_readers.copy_of,
+        readers.copy_of,
         default={},
         keys={
             "stanza": Key("str", "The stanza of the source in its repository.", required=True),
@@ -375,7 +371,7 @@ _CLUSTER = {
         "dict",
         "The [standby cluster](../guides/standby-cluster.md) that may copy this cluster and take over from it, and "
         "that this cluster then follows.",
-        site_readers.peer,
+        readers.peer,
         default={},
         keys=_PEER_KEYS,
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
@@ -495,23 +491,23 @@ _PROXIES = {
     "haproxy": Variable(
         "dict",
         "Installs [HAProxy](../guides/proxies.md), with a write port and a read port. `true` selects the defaults.",
-        proxy_readers.haproxy,
+        readers.haproxy,
         default={},
         keys={
-            "write_port": Key("int", "Leads to the primary.", default=proxy_readers.HAPROXY["write_port"]),
+            "write_port": Key("int", "Leads to the primary.", default=readers.HAPROXY["write_port"]),
             "read_port": Key(
-                "int", "Leads to the standbys, or else the primary.", default=proxy_readers.HAPROXY["read_port"]
+                "int", "Leads to the standbys, or else the primary.", default=readers.HAPROXY["read_port"]
             ),
-            "max_lag": Key("str", "A standby that lags more gets no reads.", default=proxy_readers.HAPROXY["max_lag"]),
+            "max_lag": Key("str", "A standby that lags more gets no reads.", default=readers.HAPROXY["max_lag"]),
         },
     ),
     "pgbouncer": Variable(
         "dict",
         "Installs [PgBouncer](../guides/proxies.md#pgbouncer) for `pgha_databases`. `true` selects the defaults.",
-        proxy_readers.pgbouncer,
+        readers.pgbouncer,
         default={},
         keys={
-            "port": Key("int", "Its port.", default=proxy_readers.PGBOUNCER["port"]),
+            "port": Key("int", "Its port.", default=readers.PGBOUNCER["port"]),
             "settings": Key("dict", "Settings for `pgbouncer.ini`, such as `pool_mode` (`session`).", default={}),
         },
     ),
@@ -519,10 +515,10 @@ _PROXIES = {
         "dict",
         "Installs [Pgpool-II](../guides/proxies.md#pgpool-ii) for `pgha_users`, and HAProxy behind it. `true` selects "
         "the defaults.",
-        proxy_readers.pgpool,
+        readers.pgpool,
         default={},
         keys={
-            "port": Key("int", "Its port.", default=proxy_readers.PGPOOL["port"]),
+            "port": Key("int", "Its port.", default=readers.PGPOOL["port"]),
             "settings": Key("dict", "Settings for `pgpool.conf`, such as `num_init_children`.", default={}),
         },
     ),

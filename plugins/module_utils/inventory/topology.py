@@ -5,8 +5,6 @@
 
 Pure: plain data in and out. It expects a validated inventory; a host without a usable address raises
 :class:`PghaError`.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. Ansible silently ignores unused variables: with a misspelt name, ``pgha_replication_mode: strict`` would deploy
 ``sync``, and ``-e pgha_target`` would promote whichever standby comes first.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

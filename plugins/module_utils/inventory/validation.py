@@ -5,8 +5,6 @@
 
 Pure. Accepts values of any type and returns all problems at once, each with its variable and a correction. The rules
 that differ between stacks come from the stack adapters.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -16,29 +14,29 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..common.text import spellings
 from ..common.text.ip import address, comparable, network
-from ..model.inventory import Inventory, Problem, addresses_of, among, mapping
+from ..model.inventory import Host, Inventory, Problem, addresses_of, among, is_number_in, mapping
 from ..model.replication import SLOT_PREFIX, slot_name
 from ..postgres.config import packages
+from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .backup.rules import backup_problems
 from .failover.etcd_layout import etcd_problems
-from .failover.fencing_rules import devices, fence_devices, reservations, shared_devices
-from .failover.priority_rules import priority_problems
+from .failover.fencing_rules import devices, fence_devices, reservations, shared_devices, watchdog_problems
 from .failover.timeout_rules import timing, timing_warnings
-from .failover.watchdog_rules import watchdog_problems
-from .network.node_service_rules import node_services
+from .network.ports import node_services
 from .network.rules import Subnets, address_in, subnets_of, vip_problems
 from .postgresql.application_rules import application_problems
 from .postgresql.parsing import NO_RATE, clone_rate
-from .postgresql.setting_rules import settings
 from .proxy.rules import proxy_problems, proxy_warnings
 from .readers import as_in_inventory
 from .schema import VARIABLES
 from .service.rules import service
 from .site.layout import site_problems
-from .variables import with_defaults
+from .topology import PRIORITY
+from .variables import default_of, with_defaults
 
 CHECKED = (
     *(name for name, one in VARIABLES.items() if one.uniform),
@@ -51,6 +49,7 @@ CHECKED = (
 NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*((\.|-+)[A-Za-z0-9]+)*")
 MAX_NAME, MAX_NODE_NAME = 64, 63 - len(SLOT_PREFIX)
 """The limits of a certificate's common name, and of a replication slot."""
+MAX_PRIORITY = 100
 NAME_RULE = "lower-case letters, digits and hyphens, starting with a letter"
 
 
@@ -157,6 +156,37 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
         yield Problem("pgha_client_networks", "must be a list of networks such as 10.0.0.0/24")
 
 
+def priority_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
+    """Check that each priority is a number in range, and that some node can be the primary."""
+    default, priorities = default_of("failover_priority"), []
+    for node in inventory.nodes:
+        written, where = node.get("failover_priority"), f"{node.get('name')}: {PRIORITY}"
+        priorities.append(priority := default if spellings.is_empty(written) else spellings.integer(written))
+        if not is_number_in(priority, range(MAX_PRIORITY + 1)):
+            yield Problem(where, f"{written!r} is not a whole number from 0 to {MAX_PRIORITY}")
+        elif priority != default and not stack.inventory_rules.has_priorities:
+            yield Problem(where, f"has no effect on the stack {stack.name}; remove it")
+    if priorities and all(priority == 0 for priority in priorities):
+        yield Problem(PRIORITY, "is 0 on every node, so none could be the primary")
+
+
+def setting_problems(servers: Sequence[Host], agent: bool) -> Iterator[Problem]:
+    """Check that no node overrides a setting that the cluster depends on.
+
+    :param agent: the stack uses pgha-agent.
+    """
+    owned = OWNED | (OWNED_BY_AGENT if agent else {})
+    found = [
+        Problem("pgha_postgresql_settings", f"{name} = {written} is refused: {owned[name][1]}")
+        for server in servers
+        if server.get("role") == "database"
+        for name, written in mapping(server.get("settings")).items()
+        if name in owned and not owned[name][0](written)
+    ]
+    # Report a value that all nodes share only once.
+    yield from dict.fromkeys(found)
+
+
 def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
     """Return all problems; an empty list means that the inventory can be deployed.
 
@@ -181,7 +211,7 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
     found += _duplicates(servers, values["virtual_addresses"], values["proxy_vip"])
     found += shared_devices(servers)
     found += reservations(servers, rules.has_shared_disk(inventory))
-    found += settings(servers, stack.capabilities.agent)
+    found += setting_problems(servers, stack.capabilities.agent)
     found += priority_problems(inventory, stack)
     found += rules.problems(inventory)
     return found + timing(servers, values)

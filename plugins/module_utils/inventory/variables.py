@@ -5,8 +5,6 @@
 
 Pure. A task cannot override extra vars, so nothing is rewritten in place: playbooks and roles read each variable
 through the filter ``pgha.cluster.normalise``, and validation checks the same canonical values.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Finds values that YAML or the INI format did not read as the user meant them.
 
 Pure. Such a value would be dropped or cut off in silence. It may be a secret, so no message quotes it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derives the configuration of pgBackRest on one host from a validated inventory.
-
-Pure. This module util is private to the collection.
-"""
+"""Derives the configuration of pgBackRest on one host from a validated inventory. Pure."""
 
 from __future__ import annotations
 
@@ -80,12 +77,16 @@ def backup_layout(
     options["lock-path"] = str(STATE_DIRECTORY / cluster / "lock")
     options |= _remote("repo1", hosts[keeper], port, cluster) if keeper and is_node else _repository(backup)
     # pgBackRest restores and archives pg1. Without a repository host, a node also reads from the others.
-    nodes = [name] * is_node + [one for one in topology["database"] if one != name and not (keeper and is_node)]
+    nodes = [name] if is_node else []
+    if not (keeper and is_node):
+        nodes += [one for one in topology["database"] if one != name]
     for number, node in enumerate(nodes, start=1):
         options |= {f"pg{number}-path": postgres[node]["data_directory"], f"pg{number}-port": postgres[node]["port"]}
         options |= _remote(f"pg{number}", hosts[node], port, cluster) if node != name else {}
     queue = size_in_bytes(backup["archive_queue_max"]) or 0
-    jobs = ["full", "incremental"] * (not keeper or not is_node) + ["verify"] * is_node
+    jobs = [] if keeper and is_node else ["full", "incremental"]
+    if is_node:
+        jobs.append("verify")
     address = hosts[name]["address"]
     return {
         "options": options,

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turns the options of ``recover_data.yml`` and ``find_transactions.yml`` into those of ``pgha-backup``. Pure.
-
-This module util is private to the collection.
-"""
+"""Turns the options of ``recover_data.yml`` and ``find_transactions.yml`` into those of ``pgha-backup``. Pure."""
 
 from __future__ import annotations
 
@@ -17,8 +14,7 @@ from ...backup.target import Target
 from ...backup.transactions import LIMIT
 from ...common.errors import UNCHANGED, PghaError
 from ...model.inventory import is_number_in
-from .restore_target import MAX_NAME_BYTES
-from .times import moment
+from .restore_target import MAX_NAME_BYTES, moment
 
 SUFFIX = "_recovered"
 
@@ -53,7 +49,9 @@ def search_arguments(options: Mapping[str, Any]) -> list[str]:
     limit = options.get("search_limit", LIMIT)
     if not is_number_in(limit, range(2**63)):
         raise PghaError(f"pgha_search_limit is {limit!r}; it must be a number of lines, or 0 for all.")
-    arguments = ["search", f"--since={since.timestamp()}", *[f"--limit={limit}"] * (limit != LIMIT)]
+    arguments = ["search", f"--since={since.timestamp()}"]
+    if limit != LIMIT:
+        arguments.append(f"--limit={limit}")
     if str(options["search_to"]).lower() in ("", "now", "latest"):
         return arguments
     if (until := moment(options["search_to"], "pgha_search_to")) < since:

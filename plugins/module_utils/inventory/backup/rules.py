@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validates ``pgha_backup`` and the group of that name.
 
-Pure. No message quotes a credential. This module util is private to the collection.
+Pure. No message quotes a credential.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import Any
 
 from ...common.text.sizes import size_in_bytes
 from ...model.inventory import PORTS, Inventory, Problem, is_number_in, mapping
-from ..network.node_service_rules import TAKEN
+from ..network.ports import TAKEN
 from ..schema import VARIABLES
 from . import calendar_events
 from .readers import AUTO, NEVER, repositories

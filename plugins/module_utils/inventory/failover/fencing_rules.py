@@ -1,15 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates the fence devices of an inventory, so that a deploy does not fail on them halfway, and orders them.
-
-Pure.
-
-This module util is private to the collection.
-"""
+"""The fence devices and the watchdog of an inventory: their validation, and the levels that they form. Pure."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -17,7 +13,9 @@ from ...common.errors import PghaError
 from ...common.text.ip import address, comparable
 from ...fencing.check import addressed
 from ...fencing.device import IPMI_PASSWORD_BYTES, IPMITOOL_AGENTS, SCSI_AGENT, device_of
-from ...model.inventory import Problem, is_number_in
+from ...model.inventory import Inventory, Problem, is_number_in
+from ...stacks.base import Stack
+from ..schema import VARIABLES
 from ..variables import with_key_defaults
 
 VERIFIED_METHOD = "onoff"
@@ -166,3 +164,47 @@ def fence_topology(devices: Sequence[Mapping[str, Any]], watchdog: Sequence[str]
         {"server": server, "levels": [sorted(levels[number]) for number in sorted(levels)]}
         for server, levels in sorted(servers.items())
     ]
+
+
+WATCHDOG = "pgha_watchdog"
+WATCHDOG_KEYS = tuple(VARIABLES["watchdog"].keys)
+WATCHDOG_SECONDS = range(5, 601)
+FREEZES = "a watchdog that freezes with its virtual machine lets the old primary resume after the failover"
+
+
+def _watchdog_values(watchdog: Mapping[str, Any]) -> Iterator[Problem]:
+    for key in sorted(map(str, watchdog.keys() - WATCHDOG_KEYS)):
+        yield Problem(f"{WATCHDOG}.{key}", f"is unknown; valid keys are {', '.join(WATCHDOG_KEYS)}")
+    if not re.fullmatch(r"/dev/watchdog[0-9]*", str(watchdog["device"])):
+        yield Problem(f"{WATCHDOG}.device", f"{watchdog['device']!r} is not a watchdog device such as /dev/watchdog0")
+    if not isinstance(module := watchdog["module"], str) or not re.fullmatch(r"(\w[\w-]*)?", module, re.ASCII):
+        yield Problem(f"{WATCHDOG}.module", f"{module!r} is not a kernel module such as iTCO_wdt or softdog")
+    seconds = watchdog.get("timeout_seconds", WATCHDOG_SECONDS[0])
+    if not is_number_in(seconds, WATCHDOG_SECONDS):
+        lowest, highest = WATCHDOG_SECONDS[0], WATCHDOG_SECONDS[-1]
+        yield Problem(f"{WATCHDOG}.timeout_seconds", f"{seconds!r} is not a number from {lowest} to {highest}")
+
+
+def watchdog_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
+    """Check that watchdog fencing, if it is on, can keep the guarantees of docs/adr/S1-promotion-needs-proof.md."""
+    watchdog = inventory.values["watchdog"]
+    if not isinstance(watchdog, Mapping):
+        yield Problem(WATCHDOG, f"{watchdog!r} is neither true, false, nor a mapping with {', '.join(WATCHDOG_KEYS)}")
+        return
+    if not watchdog:
+        return
+    yield from _watchdog_values(watchdog)
+    if not stack.capabilities.corosync:
+        advice = "add a second fence level, such as a switched PDU, or set pgha_replication_mode: strict"
+        if stack.capabilities.lease:
+            advice = "the primary's lease replaces fencing"
+        yield Problem(WATCHDOG, f"needs Pacemaker; on the stack {stack.name}, {advice}")
+        return
+    if len(inventory.nodes) < 3 and not inventory.witnesses:
+        yield Problem(
+            WATCHDOG, "needs a witness: without one, both nodes keep quorum in a partition, and neither resets"
+        )
+    if inventory.values["replication_mode"] == "async":
+        yield Problem(WATCHDOG, f"is refused in async mode: {FREEZES}, and it would acknowledge commits that are lost")
+    if stack.inventory_rules.has_shared_disk(inventory):
+        yield Problem(WATCHDOG, f"is refused on a shared disk: {FREEZES}, and it would corrupt the file system")

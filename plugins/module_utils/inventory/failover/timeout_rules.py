@@ -4,8 +4,6 @@
 """Validates the failure tolerance and the timeouts that the operator has set explicitly.
 
 Pure. The derivation itself is :func:`..common.timeouts.derive`.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -83,7 +81,9 @@ def timing(servers: Sequence[Mapping[str, Any]], values: Mapping[str, Any]) -> l
     found: list[Problem] = []
     try:
         for timeouts, wrong in _derived(servers, values):
-            found += wrong or [Problem("corosync_token_ms", timeouts.conflict)] * bool(timeouts.conflict)
+            found += wrong
+            if timeouts.conflict and not wrong:
+                found.append(Problem("corosync_token_ms", timeouts.conflict))
     except PghaError as unreadable:
         return [Problem(VARIABLE, unreadable.message)]
     # Report a value that all nodes share only once.

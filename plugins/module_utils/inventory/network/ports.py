@@ -1,20 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ports on which each host of a cluster listens. Pure.
-
-This module util is private to the collection.
-"""
+"""The ports of a cluster: where each host listens, who may connect, and the checks of the node's services. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...common.text.ip import network
+from ...model.inventory import PORTS, Problem, among
 from ...model.ports import Port
 from ...node.config import EXPORTER_PORTS
 from ...patroni import settings as patroni
 from ..backup.readers import repositories
+from ..schema import VARIABLES
 
 COROSYNC, QNETD, AGENT, DRBD = 5405, 5403, 5480, 7788
 
@@ -62,9 +62,58 @@ def ports(config: Any, variables: Mapping[str, Any]) -> Iterator[Port]:
         for number in (patroni.ZOOKEEPER_PORT, *patroni.ENSEMBLE_PORTS):
             yield Port(name, "ZooKeeper", number, address=public[name])
     for one in repositories(config["backup"]):
-        for name in [*topology["database"], *[topology["backup"]] * (one["repository"] == "host")]:
+        repository_hosts = [topology["backup"]] if one["repository"] == "host" else []
+        for name in [*topology["database"], *repository_hosts]:
             yield Port(name, "pgBackRest", one["port"], address=public[name])
     for name, address in config["proxies"]["hosts"].items():
         for proxy in config["proxies"]["ports"]:
             if proxy["host"] == address:
                 yield Port(name, proxy["name"].split()[0], proxy["port"], address=address)
+
+
+def _rule(name: str, ports: Sequence[int], sources: Sequence[str]) -> dict[str, Any]:
+    return {"name": name, "protocol": "tcp", "ports": list(map(str, ports)), "sources": list(sources)}
+
+
+def firewall(
+    topology: Mapping[str, Any], host: str, values: Mapping[str, Any], askers: Sequence[str], monitors: Sequence[str]
+) -> list[dict[str, Any]]:
+    """Return the rules for the role ``host``.
+
+    :param values: ``health_port``, ``monitoring`` and ``backup``.
+    :param askers: who may use the health endpoints.
+    :param monitors: who may use the exporters.
+    """
+    rules = []
+    if values["health_port"] and host in topology["database"]:
+        rules.append(_rule("monitoring", [values["health_port"]], askers))
+    if values["monitoring"] and host in topology["database"]:
+        # They have no access control of their own.
+        rules.append(_rule("exporters", list(EXPORTER_PORTS.values()), monitors) | {"always": True})
+    members = [name for name in (*topology["database"], topology["backup"]) if name]
+    if values["backup"] and host in members:
+        addresses = [address for name in members for address in topology["addresses"][name]]
+        rules.append(_rule("pgbackrest", [one["port"] for one in repositories(values["backup"])], addresses))
+    return rules
+
+
+TAKEN = {5432: "PostgreSQL", 7788: "DRBD", **dict.fromkeys(EXPORTER_PORTS.values(), "an exporter")}
+
+
+def node_services(values: Mapping[str, Any]) -> Iterator[Problem]:
+    """Check the cluster-wide variables."""
+    for name in ("health_port", "control_port"):
+        port = values[name]
+        if isinstance(port, bool) or not isinstance(port, int) or (port and port not in PORTS):
+            yield Problem(f"pgha_{name}", f"{port!r} is neither a port from {PORTS[0]} to {PORTS[-1]}, nor 0 for none")
+        elif port in TAKEN:
+            yield Problem(f"pgha_{name}", f"{port} is reserved for {TAKEN[port]}; use another port")
+    if values["control_port"] and values["control_port"] == values["health_port"]:
+        yield Problem("pgha_control_port", "is also pgha_health_port; use another port")
+    monitors = values["monitors"]
+    for one in monitors if isinstance(monitors, list) else [monitors]:
+        if network(one) is None:
+            yield Problem("pgha_monitors", f"{one!r} is not an IP address or a network such as 10.0.0.0/24")
+    if not isinstance(values["monitoring"], bool):
+        yield Problem("pgha_monitoring", f"{values['monitoring']!r} is neither true nor false")
+    yield from among("pgha_rejoin", [values["rejoin"]], VARIABLES["rejoin"].allowed)

@@ -4,8 +4,6 @@
 """Validates ``pgha_databases``, ``pgha_users`` and the sizing variables.
 
 Pure. community.postgresql puts some names into SQL without escaping them, so only names that need none are accepted.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

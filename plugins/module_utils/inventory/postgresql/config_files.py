@@ -4,8 +4,6 @@
 """Serialises the values for configuration files on the controller, so that a mistake cannot stop a deploy halfway.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. PostgreSQL sees a proxy's address, so a rule for a client's address has to be enforced by the proxy. PgBouncer and
 Pgpool-II know the database and the role, but not its groups. HAProxy passes TLS through, and knows only the address.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derives from the inventory which proxies run where, and how clients reach the cluster.
-
-Pure. This module util is private to the collection.
-"""
+"""Derives from the inventory which proxies run where, and how clients reach the cluster. Pure."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from urllib.parse import quote
 
 from ...common.text.endpoint import endpoint
 from ...model.inventory import mapping
-from .readers import HAPROXY
+from ..readers import HAPROXY
 
 PROXIES = ("haproxy", "pgbouncer", "pgpool")
 ROLE = "pgha_proxy"

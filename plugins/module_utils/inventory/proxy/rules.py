@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates the variables of the proxies and the group ``pgha_proxy``.
-
-Pure. This module util is private to the collection.
-"""
+"""Validates the variables of the proxies and the group ``pgha_proxy``. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +16,7 @@ from ...postgres.config.sizing import CONNECTIONS
 from ...proxy import pgbouncer
 from ...proxy.pgpool import MAX_PASSWORD_BYTES
 from ...stacks.base import Stack
-from ..network.node_service_rules import TAKEN
+from ..network.ports import TAKEN
 from ..network.rules import Subnets, vip_in
 from ..postgresql.application_rules import unknown_keys
 from ..schema import VARIABLES

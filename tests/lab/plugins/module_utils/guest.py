@@ -5,8 +5,6 @@
 
 The machines of all labs share the disk, each with its own copy-on-write file. It is cached in a podman volume that is
 named after a checksum of its inputs.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Lab servers with their own kernel, memory and disks: validation and container options.
 
 Such a "machine" is User Mode Linux inside a container. Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the container image of lab servers: a minimal Debian, cached by a checksum of its inputs.
-
-This module util is private to the collection.
-"""
+"""Builds the container image of lab servers: a minimal Debian, cached by a checksum of its inputs."""
 
 from __future__ import annotations
 

@@ -1,12 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates a lab and plans the steps that create or remove it.
-
-Pure.
-
-This module util is private to the collection.
-"""
+"""Validates a lab and plans the steps that create or remove it. Pure."""
 
 from __future__ import annotations
 

@@ -8,8 +8,6 @@ PREEMPT AND ABORT, which fence_scsi needs, and loses a key with its connection; 
 removed.
 
 Pure: it validates a lab and returns the scripts that its servers run at boot.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter import configuration
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network import monitoring_layout, ports
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network import ports
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import layout_rules
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -84,7 +84,7 @@ def test_a_discovered_node_keeps_its_corosync_id():
 def test_the_repository_host_opens_only_the_port_of_pgbackrest():
     topology = {"database": ["n1"], "backup": "b1", "addresses": {"n1": ["10.0.0.1"], "b1": ["10.0.0.9"]}}
     values = {"health_port": 8008, "monitoring": False, "backup": {"port": 8432}}
-    opened = {host: monitoring_layout.firewall(topology, host, values, [], []) for host in ("n1", "b1", "v1")}
+    opened = {host: ports.firewall(topology, host, values, [], []) for host in ("n1", "b1", "v1")}
     assert [[rule["ports"] for rule in rules] for rules in opened.values()] == [[["8008"], ["8432"]], [["8432"]], []]
 
 

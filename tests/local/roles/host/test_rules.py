@@ -7,7 +7,7 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.monitoring_layout import firewall
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.ports import firewall
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 

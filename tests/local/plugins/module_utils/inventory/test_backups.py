@@ -11,8 +11,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import layout as backup_layout
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import readers as backup_readers
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import times
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.restore_target import restore_target
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.restore_target import moment, restore_target
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.rules import backup_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
@@ -116,7 +115,7 @@ def test_a_schedule_is_accepted_if_systemd_accepts_it(schedule):
     ],
 )
 def test_a_time_is_read_as_people_type_it(written):
-    assert times.moment(written) == MOMENT
+    assert moment(written) == MOMENT
 
 
 @pytest.mark.parametrize(
@@ -135,7 +134,7 @@ def test_a_time_is_read_as_people_type_it(written):
 )
 def test_an_ambiguous_time_is_refused(written, why):
     with pytest.raises(PghaError, match=why):
-        times.moment(written)
+        moment(written)
 
 
 def test_a_restore_has_exactly_one_target():

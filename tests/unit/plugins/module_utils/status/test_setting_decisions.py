@@ -8,9 +8,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import setting_rules
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import setting_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.model.settings import HOT_STANDBY_LIMITS
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import setting_rules
 from ansible_collections.pgha.cluster.plugins.module_utils.status import settings
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
@@ -87,5 +88,5 @@ def test_the_manual_names_each_under_its_decision(heading: str) -> None:
     ],
 )
 def test_the_inventory_is_judged_by_what_a_value_means(name: str, value: object, *, refused: bool) -> None:
-    problems = list(setting_rules.settings([{"role": "database", "settings": {name: value}}], agent=True))
+    problems = list(setting_problems([{"role": "database", "settings": {name: value}}], agent=True))
     assert bool(problems) is refused

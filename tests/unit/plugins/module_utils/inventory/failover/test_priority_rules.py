@@ -4,7 +4,7 @@
 """pgha_failover_priority as people write it."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.failover.priority_rules import priority_problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import priority_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
 

@@ -4,7 +4,7 @@
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.failover.watchdog_rules import watchdog_problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.failover.fencing_rules import watchdog_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
 
 SOFTDOG = {"device": "/dev/watchdog", "module": "softdog"}

@@ -2,7 +2,7 @@
 """The variables of the health endpoints, the rejoin and the exporters."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.node_service_rules import node_services
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.ports import node_services
 
 GOOD = {
     "control_port": 5481,

@@ -6,16 +6,15 @@
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.setting_rules import settings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import servers_of
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems, setting_problems
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
 def messages(wanted: Any, agent: bool = False) -> list[str]:
     """Return the problems of two nodes with these settings."""
     hostvars = {name: {"pgha_postgresql_settings": wanted} for name in ("n1", "n2")}
-    return [str(one) for one in settings(servers_of(hostvars, ["n1", "n2"], []), agent)]
+    return [str(one) for one in setting_problems(servers_of(hostvars, ["n1", "n2"], []), agent)]
 
 
 @pytest.mark.parametrize(

@@ -2,9 +2,9 @@
 """The networks and proxies of an inventory: what is refused, and what follows from the rest."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory import readers
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network import rules as network_rules
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import layout as proxy_layout
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import readers as proxy_readers
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy.rules import proxy_problems, proxy_warnings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import topology
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
@@ -56,7 +56,7 @@ def layout(**written):
 
 @pytest.mark.parametrize("written", [True, "yes", {"Write_Port": "5000"}, "{max_lag: 16 MiB}"])
 def test_spellings_of_the_defaults(written):
-    assert proxy_readers.haproxy(written) == proxy_readers.HAPROXY
+    assert readers.haproxy(written) == readers.HAPROXY
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ def test_pgbouncer_uses_haproxy_only_without_a_write_vip():
     direct, _values = layout(pgbouncer=True)
     assert (direct["haproxy"], direct["primary"]["host"]) == ({}, "10.0.0.100")
     behind, _values = layout(pgbouncer=True, virtual_addresses={})
-    assert (behind["haproxy"], behind["primary"]) == (proxy_readers.HAPROXY, {"host": "127.0.0.1", "port": 5000})
+    assert (behind["haproxy"], behind["primary"]) == (readers.HAPROXY, {"host": "127.0.0.1", "port": 5000})
     assert [(one["host"], one["upstream_port"]) for one in proxy_layout.poolers(behind, "x")] == [
         ("10.0.0.3", 5000),
         ("10.0.0.4", 5000),

@@ -2,8 +2,7 @@
 """The exports of an NFS server, from the inventory's spelling to the resources."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.nfs_exports import primitives
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import service
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import export_primitives, service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
 GOOD = {"path": "/srv/nfs/data", "clients": ["10.0.0.0/24"]}
@@ -23,15 +22,15 @@ def refusal(exports, **more):
 )
 def test_ordinary_spellings_give_the_same_resource(exports):
     assert refusal(exports) == ""
-    assert primitives(read(exports)["exports"]) == primitives([GOOD])
+    assert export_primitives(read(exports)["exports"]) == export_primitives([GOOD])
 
 
 def test_clients_are_spelled_as_exportfs_prints_them_and_share_the_fsid():
     exports = read([{**GOOD, "clients": "10.0.0.7, 2001:DB8::/64 0.0.0.0/0", "options": "ro"}])["exports"]
-    found = primitives(exports)
+    found = export_primitives(exports)
     assert [one["clientspec"] for one in found] == ["10.0.0.7/32", "[2001:db8::]/64", "*"]
     assert ({one["options"] for one in found}, len({one["id"] for one in found})) == ({"ro,sync,no_subtree_check"}, 3)
-    assert {one["fsid"] for one in found} == {primitives([GOOD])[0]["fsid"]}
+    assert {one["fsid"] for one in found} == {export_primitives([GOOD])[0]["fsid"]}
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@
 """What pgha_standby_of and pgha_standby_cluster accept."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site import readers as site_readers
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory import readers
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site.layout import layout, site_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
@@ -37,19 +37,19 @@ def test_accepted(value):
     ],
 )
 def test_spellings(written):
-    assert site_readers.peer(written) == OURS
+    assert readers.peer(written) == OURS
 
 
 @pytest.mark.parametrize(
     ("written", "seconds"), [("1h", 3600), ("90 min", 5400), ("1.5 Hours", 5400), ("2d", 172800), (0, 0), (False, 0)]
 )
 def test_the_apply_delay(written, seconds):
-    assert layout(site_readers.peer({**OURS, "apply_delay": written}), {})["apply_delay_seconds"] == seconds
+    assert layout(readers.peer({**OURS, "apply_delay": written}), {})["apply_delay_seconds"] == seconds
 
 
 def test_a_password_and_the_options_of_a_repository_stay_what_they_are():
-    assert site_readers.peer(FOREIGN)["password"] == " p:w "
-    options = site_readers.peer({"pgbackrest": {"--repo1_host_port": 8432, "repo1-storage-verify-tls": False}})
+    assert readers.peer(FOREIGN)["password"] == " p:w "
+    options = readers.peer({"pgbackrest": {"--repo1_host_port": 8432, "repo1-storage-verify-tls": False}})
     assert options["pgbackrest"] == {"repo1-host-port": "8432", "repo1-storage-verify-tls": "n"}
 
 
@@ -57,7 +57,7 @@ def test_a_logical_move_is_no_physical_peer_and_admits_any_source():
     assert (
         found(standby_of=LOGICAL, **DECODING) == found(standby_cluster={**OURS, "method": "logical"}, **DECODING) == ""
     )
-    given = site_readers.peer(LOGICAL)
+    given = readers.peer(LOGICAL)
     assert (layout(given, {}), layout(given, {}, "logical")["sources"]) == ({}, ["10.1.0.1/32"])
 
 
@@ -65,7 +65,7 @@ def test_only_a_cluster_of_ours_is_admitted_and_gets_slots():
     peer = layout({}, {**OURS, "networks": ["10.9.0.0/16"]})
     assert (peer["role"], peer["sources"]) == ("standby", ["10.1.0.1/32", "10.1.0.2/32", "10.9.0.0/16"])
     assert peer["slots"] == ["pgha_site_orders_1", "pgha_site_orders_2"]
-    assert layout(site_readers.peer(FOREIGN), {})["sources"] == []
+    assert layout(readers.peer(FOREIGN), {})["sources"] == []
 
 
 @pytest.mark.parametrize(
