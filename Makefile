@@ -154,11 +154,13 @@ explore: venv ## Search the protocols of pgha-agent and the resource agent withi
 
 .PHONY: sanity
 sanity: venv ## ansible-test sanity: each plugin can be imported, and each module matches its documentation
-	tools/sanity --test import --test validate-modules $(filter-out plugins/module_utils/,$(wildcard plugins/*/))
+	tools/sanity cluster --test import --test validate-modules $(filter-out plugins/module_utils/,$(wildcard plugins/*/))
+	tools/sanity lab --test import --test validate-modules
 
 .PHONY: sanity-all
 sanity-all: venv ## ansible-test sanity, all of its tests
-	tools/sanity
+	tools/sanity cluster
+	tools/sanity lab
 
 .PHONY: docs
 docs: venv ## Lint the changelog, and build the manual into build/docs/html
