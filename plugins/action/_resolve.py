@@ -23,7 +23,14 @@ from ..plugin_utils.variable_references import is_late, refuse_unresolvable
 
 ESSENTIAL = ("stack", "cluster_name", "replication_mode", "leaving", "topology", "capabilities", "expected")
 """All that is evaluated in an emergency: another variable may be wrong, or wait for a password manager."""
-AT_EACH_USE = {*RUN_OPTIONS - {"playbook_options"}, "output_path", "all_poolers", "proxy_access", "ports"}
+AT_EACH_USE = {
+    *RUN_OPTIONS - {"playbook_options"},
+    "output_path",
+    "all_poolers",
+    "proxy_access",
+    "ports",
+    "corosync_nodes",
+}
 """A playbook may set an option for one play, and the others depend on what later tasks find."""
 DEFERRED = {key: trust_as_template(f"{{{{ '{key}' | pgha.cluster._resolved }}}}") for key in KEYS}
 LIMIT = (

@@ -44,6 +44,18 @@ def _decide(module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
     return dict(json.loads(json.dumps(module.decide(arguments))))
 
 
+def refuse_invalid_options(templar: Any, extra_vars: Mapping[str, Any]) -> None:
+    """Refuse unknown and invalid run options up front, because some are first read halfway through an operation."""
+    # Ansible splits -e at spaces, and the first word alone may well be a valid expression.
+    if "pgha_status_query" in extra_vars and "_raw_params" in extra_vars:
+        raise PghaError("The expression in pgha_status_query was cut off at its first space.", next_step=QUOTING)
+    for name in RUN_OPTIONS:
+        with contextlib.suppress(AnsibleError):
+            if PREFIX + name in extra_vars:
+                normalise(name, templar.template(extra_vars[PREFIX + name]))
+    refuse_unknown(extra_vars)
+
+
 class ControllerChecks:
     """The checks of one task. Its methods raise :class:`PghaError`."""
 
@@ -53,8 +65,7 @@ class ControllerChecks:
 
     def operation(self, module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Check only the command line first: a later mistake in the inventory must not block a failover."""
-        self._refuse_invalid_options(self._extra_vars)
-        refuse_unknown(self._extra_vars)
+        refuse_invalid_options(self._templar, self._extra_vars)
         servers = arguments.get("servers") or ()
         if module.__name__.rpartition(".")[2] not in FOR_STANDBY_CLUSTERS and any(map(_has_peer, servers)):
             refuse_operation(read_discovered(servers), str(arguments.get("target") or ""))
@@ -64,7 +75,7 @@ class ControllerChecks:
         self, module: ModuleType, arguments: Mapping[str, Any], variables: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Check the variables of every host first."""
-        self._refuse_invalid_options(self._extra_vars)
+        refuse_invalid_options(self._templar, self._extra_vars)
         groups = variables["groups"]
         nodes = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_database", ())]
         names = dict.fromkeys(name for group in OTHER_GROUPS for name in groups.get(group, ()))
@@ -82,16 +93,6 @@ class ControllerChecks:
             if written := normalise(name, values.get(name)).get("ca"):
                 authority(written, read_text)
         return {**result, "warnings": result["warnings"] + warnings}
-
-    def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
-        """Refuse invalid run options up front, because some are first read halfway through an operation."""
-        # Ansible splits -e at spaces, and the first word alone may well be a valid expression.
-        if "pgha_status_query" in extra_vars and "_raw_params" in extra_vars:
-            raise PghaError("The expression in pgha_status_query was cut off at its first space.", next_step=QUOTING)
-        for name in RUN_OPTIONS:
-            with contextlib.suppress(AnsibleError):
-                if PREFIX + name in extra_vars:
-                    normalise(name, self._templar.template(extra_vars[PREFIX + name]))
 
     def _check_certificates(self, hosts: Iterable[Mapping[str, Any]]) -> None:
         for host in (host for host in hosts if "pgha_tls" in host):

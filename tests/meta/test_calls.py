@@ -6,11 +6,12 @@ import subprocess
 import sys
 import typing
 
+from ansible_collections.pgha.cluster.plugins.action import _check
 from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 
 from .house import ROOT, files, load, mappings, name_of
 
-PROVIDED = {"_node": {"check_mode", "token"}}
+PROVIDED = {"_node": {"check_mode", "token"}, "_check": {"check_mode", *_check.PROVIDED}}
 
 
 def tasks(action):

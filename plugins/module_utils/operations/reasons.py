@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..common.calls import Function
 from ..common.errors import UNCHANGED, PghaError
 from ..common.verdict import Reason, unknown, unsafe
 from ..model.cluster import ClusterState
@@ -26,6 +27,12 @@ def no_such_node(cluster: ClusterState, name: str, variable: str = "pgha_target"
 def no_postgresql(cluster: ClusterState) -> Reason:
     """Return the reason why a PostgreSQL operation does not apply to a cluster that runs a systemd unit."""
     return unsafe("no_postgresql", f"This cluster runs {', '.join(cluster.units)} and not PostgreSQL.")
+
+
+def knows_standby_clusters(function: Function) -> Function:
+    """Let ``_check`` give a function the ``servers`` of a standby cluster. It refuses that for every other one."""
+    vars(function)["knows_standby_clusters"] = True
+    return function
 
 
 def refuse_operation(cluster: ClusterState, target: str = "") -> None:
