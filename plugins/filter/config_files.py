@@ -13,7 +13,6 @@ from ..module_utils.corosync.render import sections
 from ..module_utils.inventory.postgresql.process_limits import limit_lines
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
-from ..module_utils.postgres.config.sizing import CONNECTIONS, cluster_settings
 from ..plugin_utils.filter_errors import filter_errors
 
 
@@ -26,23 +25,18 @@ def hba_entries(written: Any) -> dict[str, list[str]]:
     }
 
 
+def user_maps(written: Any, socket_users: Sequence[Mapping[str, Any]]) -> dict[str, list[Any]]:
+    """Return the lines of ``postgresql_ident``, and the socket users with their names quoted where needed."""
+    return {
+        "lines": hba_file.ident_lines(written),
+        "socket_users": [{key: hba_file.token(one[key]) for key in ("user", "role")} for one in socket_users],
+    }
+
+
 def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:
     """Return the value of PGOPTIONS for this major version, or for every supported one if the version is empty."""
     settings = session.pinned(int(version or 0), superuser=superuser)
     return session.options(settings | (session.PASSWORD if password else {}))
-
-
-def sized_settings(
-    nodes: Sequence[Mapping[str, Any]],
-    when: str,
-    new: bool,
-    memory: str = "",
-    settings: Mapping[str, Any] | None = None,
-) -> dict[str, Any]:
-    """Return the sized settings of a cluster."""
-    wanted = str((settings or {}).get("max_connections", ""))
-    connections = int(wanted) if wanted.isdecimal() and int(wanted) else CONNECTIONS
-    return cluster_settings(nodes, when, new=new, memory=memory, connections=connections)
 
 
 class FilterModule:
@@ -52,14 +46,12 @@ class FilterModule:
         """Return the filters by name."""
         as_filter = filter_errors()
         return {
-            "_ident_lines": as_filter(hba_file.ident_lines),
+            "_user_maps": as_filter(user_maps),
             "_limit_lines": as_filter(limit_lines),
             "corosync_sections": as_filter(sections),
             "endpoint": endpoint,
             "hba_entries": as_filter(hba_entries),
-            "hba_name": as_filter(hba_file.token),
             "pgpass": as_filter(conf_file.render_pgpass),
             "postgresql_conf": as_filter(conf_file.render_settings),
             "session_options": session_options,
-            "sized_settings": sized_settings,
         }

@@ -321,7 +321,6 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "_resolved": resolved,
-            "_with_known_ids": with_known_ids,
             "_layout_problems": problems_of_layout,
             "_for_version": for_version,
         }

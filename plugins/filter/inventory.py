@@ -33,11 +33,6 @@ def cluster_topology(
         )
 
 
-def disks(hostvars: Any, names: list[str], variable: str) -> list[dict[str, Any]]:
-    """Return each node's result of the module drbd_device, in the form that drbd_check takes."""
-    return [{"name": name, "device": (hostvars[name].get(variable) or {}).get("server") or {}} for name in names]
-
-
 def since(hostvars: Any, names: list[str], variable: str) -> dict[str, list[str] | None]:
     """Return what has changed on each host since the last deploy; None for a host without a result."""
     return {name: (hostvars[name].get(variable) or {}).get("differences") for name in names}
@@ -95,7 +90,6 @@ class FilterModule:
         return {
             "discovered": discovered_of,
             "observed": observed_of,
-            "disks": disks,
             "since": since,
             "_probed": probed,
             "backup_layout": backup_layout,

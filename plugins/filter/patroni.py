@@ -40,5 +40,4 @@ class FilterModule:
         """Return them by name."""
         return {
             "patroni_settings": patroni_settings,
-            "_may_configure_ensemble": settings.may_configure,
         }

@@ -43,7 +43,11 @@ options:
 EXAMPLES = r"""
 - name: Compare what the nodes see
   pgha.cluster.shared_disk_check:
-    servers: "{{ hostvars | pgha.cluster.disks(['n1', 'n2'], 'looked') }}"
+    servers:
+      - name: n1
+        device: "{{ hostvars['n1'].looked.server }}"
+      - name: n2
+        device: "{{ hostvars['n2'].looked.server }}"
     holder: n1
 """
 

@@ -16,6 +16,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.calls import Result, reads
 from ..common.runner import Runner
 from ..common.system.systemd import newer_than, read_unit
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
@@ -79,6 +80,12 @@ def safe_wait(nodes: Sequence[Watchdog], present: int) -> int:
     if all(node.device and node.current for node in nodes):
         return wanted
     return max(wanted, present) if present else 0
+
+
+@reads
+def decide_wait(nodes: Sequence[Watchdog], properties: Sequence[Mapping[str, str]]) -> Result:
+    """Return the ``seconds`` of :func:`safe_wait`, given the cluster properties as each node reports them."""
+    return {"seconds": safe_wait(nodes, max(map(assumed_after, properties), default=0))}
 
 
 def verdict(name: str, watchdog: Watchdog, properties: Mapping[str, str] | None) -> Verdict:

@@ -12,6 +12,8 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..model.config import Mode
 
 REST_PORT, ZOOKEEPER_PORT, ENSEMBLE_PORTS = 8009, 2281, (2888, 3888)
@@ -131,6 +133,18 @@ def may_configure(wanted: Mapping[str, str], found: Mapping[str, Sequence[str]])
         return False
     moved = {name for lines in lists for name, line in zip(wanted, lines, strict=True) if line != wanted[name]}
     return len(moved) <= 1 and all(found.get(name) for name in moved)
+
+
+@reads
+def check_ensemble(host: str, wanted: Mapping[str, str], found: Mapping[str, Sequence[str]]) -> Result:
+    """Refuse a list of servers that lacks the host, or that :func:`may_configure` does not allow."""
+    if host not in wanted or not may_configure(wanted, found):
+        raise PghaError(
+            f"zookeeper_servers must include {host}, and match the ensemble that it belongs to: "
+            f"{' '.join(found.get(host, ()))}. Only one server at a time can get a new address. "
+            "A host can serve only one ensemble."
+        )
+    return {}
 
 
 def slot_of(member: str) -> str:

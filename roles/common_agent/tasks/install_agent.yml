@@ -25,7 +25,7 @@
     failover_agent_strict: "{{ pgha_config.replication_mode == 'strict' }}"
     failover_agent_fencing: "{{ __common_agent_peer in __common_agent_fenced }}"
     failover_agent_fence_devices: "{{ fencing_primitives | selectattr('server', 'eq', __common_agent_peer) }}"
-    failover_agent_fence_delay_seconds: "{{ fencing_primitives | pgha.cluster.fence_delay }}"
+    failover_agent_fence_delay_seconds: "{{ pgha_config.fence_delay }}"
     failover_agent_process_group: "{{ host_process_group | default('') }}"
     failover_agent_postgresql_port: "{{ postgresql_port }}"
     failover_agent_data_directory: "{{ postgresql_data_directory }}"

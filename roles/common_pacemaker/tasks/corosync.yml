@@ -7,7 +7,7 @@
     tasks_from: "{{ __common_pacemaker_corosync | default('main') }}"
   vars:
     corosync_cluster_name: "{{ pgha_config.cluster_name }}"
-    corosync_nodes: "{{ pgha_topology.nodes | pgha.cluster._with_known_ids(hostvars, pgha_config.stack) }}"
+    corosync_nodes: "{{ pgha_config.corosync_nodes }}"
     corosync_timeouts: "{{ pgha_timeouts.corosync }}"
     corosync_key: "{{ pgha_secrets.corosync_key }}"
     corosync_qdevice: "{{ {'host': pgha_topology.vote_address} if pgha_topology.vote else {} }}"

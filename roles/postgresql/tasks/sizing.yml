@@ -4,12 +4,18 @@
 - name: Read the nodes, and write the inherited settings
   ansible.builtin.import_tasks: inherit.yml
 
+- name: Size the settings from the smallest node
+  pgha.cluster._check:
+    call: postgres.config.sizing.decide
+    with:
+      nodes: "{{ ansible_play_hosts | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) }}"
+      policy: "{{ postgresql_sizing.policy | default('new') }}"
+      new: "{{ postgresql_sizing.new | default(false) }}"
+      memory: "{{ postgresql_sizing.memory | default('') }}"
+      max_connections: "{{ postgresql_settings.max_connections | default('') }}"
+  register: __postgresql_sized
+
 - name: Apply the sized settings
-  vars:
-    __postgresql_sized: >-
-      {{ ansible_play_hosts | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) | list
-      | pgha.cluster.sized_settings(postgresql_sizing.policy | default('new'), postgresql_sizing.new | default(false),
-      postgresql_sizing.memory | default(''), postgresql_settings) }}
   block:
     - name: Write the sized settings
       pgha.cluster.place:
@@ -20,11 +26,11 @@
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', 'sizing.conf.j2') }}"
       notify: Reload PostgreSQL
-      when: __postgresql_sized | length > 0
+      when: __postgresql_sized.settings | length > 0
 
     - name: Remove the sized settings
       ansible.builtin.file:
         path: "{{ __postgresql_sizing_file }}"
         state: absent
       notify: Reload PostgreSQL
-      when: __postgresql_sized | length == 0 and __postgresql_capacity.capacity.settings | length > 0
+      when: __postgresql_sized.settings | length == 0 and __postgresql_capacity.capacity.settings | length > 0

@@ -111,7 +111,7 @@ __postgresql_credentials:
       renew: "{{ postgresql_tls_renew }}"
     only_if: "{{ __postgresql_deployed }}"
 # The user name maps. Without socket users the file may be the operator's, so they are a block in it.
-__postgresql_maps: "{{ postgresql_ident | pgha.cluster._ident_lines }}"
+__postgresql_maps: "{{ postgresql_ident | pgha.cluster._user_maps(postgresql_socket_users) }}"
 __postgresql_ident_file:
   path: "{{ postgresql_config_directory }}/pg_ident.conf"
   owner: postgres
@@ -119,7 +119,7 @@ __postgresql_ident_file:
   mode: "0640"
 __postgresql_ident_content: >-
   {{ {'content': lookup('ansible.builtin.template', 'pg_ident.conf.j2'), 'backup': postgresql_taken_over} if postgresql_socket_users
-  else {'content': __postgresql_maps | join(__postgresql_newline), 'block': 'bottom'} }}
+  else {'content': __postgresql_maps.lines | join(__postgresql_newline), 'block': 'bottom'} }}
 __postgresql_newline: "\n"
 
 # By default PostgreSQL reads the file in the data directory, which a clone overwrites. Changing the setting needs a restart, so it is
@@ -152,7 +152,7 @@ __postgresql_wanted: >-
   {{ __postgresql_settings | combine(__postgresql_archive_by_command if postgresql_archive_command
   else __postgresql_archive if postgresql_archive_directory else {},
   __postgresql_slot_settings if __postgresql_syncs_slots else {},
-  __postgresql_ident if postgresql_socket_users or __postgresql_maps else {}, postgresql_settings) }}
+  __postgresql_ident if postgresql_socket_users or __postgresql_maps.lines else {}, postgresql_settings) }}
 
 # Validates a settings file without starting a server. The role's defaults are known to be consistent; custom settings need the full
 # check on a temporary cluster. postgres runs as root only if -C is its first option.

@@ -9,7 +9,7 @@
 
 - name: Check that both nodes see the same disk
   pgha.cluster.shared_disk_check:
-    servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__stack_drbd_shared_disk') }}"
+    servers: "{{ __stack_drbd_disks }}"
 
 - name: Create the file system, unless it exists
   pgha.cluster.shared_disk:
@@ -42,7 +42,7 @@
 
     - name: Check that the peer sees the mount
       pgha.cluster.shared_disk_check:
-        servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__stack_drbd_shared_disk') }}"
+        servers: "{{ __stack_drbd_disks }}"
         holder: "{{ pgha_config.primary }}"
 
     - name: Create the initial data

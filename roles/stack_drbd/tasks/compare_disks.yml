@@ -6,7 +6,7 @@
   pgha.cluster.drbd_check:
     primary: "{{ pgha_config.primary }}"
     has_data: "{{ not pgha_data_plan.first }}"
-    servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__drbd_prepared') }}"
+    servers: "{{ __stack_drbd_disks }}"
   register: __stack_drbd_compared
   run_once: true
 

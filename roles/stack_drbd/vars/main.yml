@@ -65,6 +65,12 @@ __stack_drbd_firewall: >-
   {{ __stack_drbd_ports + ([] if __stack_drbd_unit | bool else __stack_drbd_ports_of_postgresql)
   + ([] if __stack_drbd_shared | bool else __stack_drbd_ports_of_disk) }}
 
+# Each node's disk as its last inspection found it.
+__stack_drbd_inspection: "{{ '__stack_drbd_shared_disk' if __stack_drbd_shared | bool else '__drbd_prepared' }}"
+__stack_drbd_disks: >-
+  {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute=__stack_drbd_inspection ~ '.server', default={})))
+  | dict2items(key_name='name', value_name='device') }}
+
 # DRBD and its fence-peer handler identify nodes by host name.
 __stack_drbd_hostname: "{{ ansible_facts['nodename'] | default(inventory_hostname) }}"
 # DRBD resources that do not belong to this cluster.
@@ -73,7 +79,7 @@ __stack_drbd_hardware: "{{ stack_drbd_discovered.crm.hardware | default('') }}"
 __stack_drbd_attributes: "{{ stack_drbd_discovered.crm.node_attributes[inventory_hostname] | default({}) }}"
 
 # After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
-__stack_drbd_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if pgha_config.watchdog else 0 }}"
+__stack_drbd_watchdog_wait: "{{ common_pacemaker_watchdog_wait.seconds | default(0) if pgha_config.watchdog else 0 }}"
 __stack_drbd_fenced: "{{ pgha_topology.fence_devices | length > 0 or pgha_config.watchdog | length > 0 }}"
 __stack_drbd_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 

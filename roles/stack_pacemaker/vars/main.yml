@@ -87,7 +87,7 @@ __stack_pacemaker_changed_attributes: >-
   else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_first_primary else {}) }}
 
 # After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
-__stack_pacemaker_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if pgha_config.watchdog else 0 }}"
+__stack_pacemaker_watchdog_wait: "{{ common_pacemaker_watchdog_wait.seconds | default(0) if pgha_config.watchdog else 0 }}"
 __stack_pacemaker_fenced: "{{ pgha_topology.fence_devices | length > 0 or pgha_config.watchdog | length > 0 }}"
 
 # A playbook of the collection has registered it. See docs/stack-operations.md.

@@ -14,6 +14,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ...common.calls import Result, reads
 from ...common.text.sizes import size, size_in_bytes
 
 MB, GB = 1 << 20, 1 << 30
@@ -71,6 +72,18 @@ def cluster_settings(
         return present
     # As text, like those that are read back from the file.
     return {name: str(value) for name, value in sized(**smallest, connections=connections).items()}
+
+
+@reads
+def decide(
+    nodes: Sequence[Mapping[str, Any]], policy: str, new: bool, memory: str = "", max_connections: str = ""
+) -> Result:
+    """Return the ``settings`` of :func:`cluster_settings`.
+
+    :param max_connections: as the user has set it, if at all.
+    """
+    connections = int(max_connections) if max_connections.isdecimal() and int(max_connections) else CONNECTIONS
+    return {"settings": cluster_settings(nodes, policy, new=new, memory=memory, connections=connections)}
 
 
 def parse(text: str) -> dict[str, str]:

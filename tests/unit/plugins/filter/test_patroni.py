@@ -2,7 +2,8 @@
 """From the topology to Patroni's addresses and configuration."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.patroni import FilterModule, patroni_settings
+from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import patroni_layout
 
 NODES = ["n1", "n2", "n3"]
@@ -12,6 +13,13 @@ TOPOLOGY = {
     "hosts": [{"name": name, "address": f"10.0.0.{number}"} for number, name in enumerate([*NODES, "v1"], 1)],
     "slots": {name: f"pgha_{name}" for name in NODES},
 }
+
+
+def check_ensemble(host, found):
+    """Return the refusal, if any. Each character stands for a line."""
+    lines = {name: list(characters) for name, characters in found.items()}
+    arguments = {"host": host, "wanted": {"a": "1", "b": "2", "c": "3"}, "found": lines}
+    return calls.call("patroni.settings.check_ensemble", arguments, {"check_mode": False}).get("msg")
 
 
 def test_a_further_node_does_not_change_the_ensemble():
@@ -40,5 +48,8 @@ def test_patroni_leaves_the_slots_of_clones_alone_and_obeys_a_manual_rejoin():
     ],
 )
 def test_only_one_existing_server_of_zookeeper_may_get_a_new_address(found, allowed):
-    may_configure = FilterModule().filters()["_may_configure_ensemble"]
-    assert may_configure({"a": "1", "b": "2", "c": "3"}, found) is allowed
+    assert (check_ensemble("a", found) is None) is allowed
+
+
+def test_a_host_outside_the_ensemble_is_refused():
+    assert "must include d" in check_ensemble("d", {})

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_files, fence_primitives
+from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import (
     device_of,
@@ -61,7 +61,7 @@ def test_another_agent_gets_a_script_that_prints_the_secret(tmp_path: Path) -> N
     device = _device(agent="fence_redfish")
     (one,) = fence_primitives([device], str(tmp_path), _IPMI)
     assert one["params"]["password_script"] == f"{tmp_path}/fence-n1.password_script"
-    for file in fence_files([device], str(tmp_path), _IPMI, "/usr/bin/ipmitool", "n2"):
+    for file in files(device_of(device), str(tmp_path), _IPMI, "/usr/bin/ipmitool"):
         Path(file["path"]).write_text(file["content"])
         Path(file["path"]).chmod(int(file["mode"], 8))
     printed = subprocess.run([one["params"]["password_script"]], capture_output=True, text=True, check=True).stdout
@@ -79,12 +79,6 @@ def test_fence_scsi_gets_a_reservation_key_and_unfences() -> None:
     # Eight digits; fence_scsi would drop leading zeros.
     assert re.fullmatch("[1-9a-f][0-9a-f]{7}", one["params"]["key"])
     assert (one["unfences"], fence_primitives([_device()], "/etc/x", _IPMI)[0]["unfences"]) == (True, False)
-
-
-def test_a_node_gets_no_files_of_its_own_fence_device() -> None:
-    devices = [_device(), _device(name="fence-n2", server="n2")]
-    placed = fence_files(devices, "/etc/x", _IPMI, "/usr/bin/ipmitool", "n1")
-    assert [file["path"] for file in placed] == ["/etc/x/fence-n2.password", "/etc/x/fence-n2.ipmitool"]
 
 
 def test_devices_come_in_the_order_of_their_levels() -> None:

@@ -2,9 +2,12 @@
 """The sized settings."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.config_files import sized_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.conf_file import render_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.sizing import GB, parse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.sizing import GB, decide, parse
+
+
+def sized_settings(*arguments):
+    return decide(*arguments)["settings"]
 
 
 def node(memory=64, cores=16, disk=1000, settings=None):
@@ -23,7 +26,7 @@ def test_a_tiny_node_gets_the_defaults_of_postgresql():
 
 
 def test_the_memory_limit_and_the_connections_count():
-    assert sized_settings([node()], "new", True, "32GB", {"max_connections": 1024})["work_mem"] == "6MB"
+    assert sized_settings([node()], "new", True, "32GB", "1024")["work_mem"] == "6MB"
     assert sized_settings([node(8)], "new", True, "32GB")["shared_buffers"] == "2GB"
 
 
