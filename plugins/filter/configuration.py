@@ -11,34 +11,39 @@ from __future__ import annotations
 import contextvars
 import os
 import sys
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleUndefinedVariable
+from ansible.template import accept_args_markers
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
+from ..module_utils.common.text import spellings
+from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.fencing.device import devices_of
 from ..module_utils.fencing.race import fence_delay
+from ..module_utils.inventory import readers
+from ..module_utils.inventory import variables as inventory_variables
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
 from ..module_utils.inventory.failover.fencing_rules import fence_topology
+from ..module_utils.inventory.failover.timeout_rules import explicit_of
 from ..module_utils.inventory.network.ports import firewall, ports
 from ..module_utils.inventory.network.rules import subnets_of
 from ..module_utils.inventory.postgresql.certificates import authority
-from ..module_utils.inventory.postgresql.layout_rules import layout_problems
 from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..module_utils.inventory.service.rules import export_primitives
 from ..module_utils.inventory.site import layout as site_layout
 from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
-from ..module_utils.postgres.config.packages import for_version
+from ..module_utils.stacks.registry import stack_named
 from ..plugin_utils.controller_files import read_text
-from . import clients, inventory, stacks, timeouts
-from .variables import normalise_or_default
+from ..plugin_utils.filter_errors import filter_errors
+from . import clients, inventory
 
 PLAYBOOKS = Path(__file__).parents[2] / "playbooks"
 _RESOLVING: contextvars.ContextVar[frozenset[str]] = contextvars.ContextVar("resolving", default=frozenset())
@@ -107,11 +112,11 @@ class Resolver:
 
     def capabilities(self) -> dict[str, bool | str]:
         """Return what the stack can do."""
-        return stacks.capabilities(self["stack"])
+        return asdict(stack_named(self["stack"]).capabilities)
 
     def timeouts(self) -> dict[str, Any]:
         """Return the timeouts. hostvars has only explicit values, and not the role defaults, which refer to these."""
-        return timeouts.timeouts(
+        return timeouts(
             self["failure_tolerance_seconds"],
             stack=self["stack"],
             ping_targets=len(self["ping_targets"]),
@@ -217,11 +222,11 @@ class Resolver:
 
     def health_sources(self) -> list[str]:
         """Return who may use the health endpoints."""
-        return stacks.health_sources(self["topology"], self["client_networks"] + self["monitors"], self["poolers"])
+        return health_sources(self["topology"], self["client_networks"] + self["monitors"], self["poolers"])
 
     def metrics_sources(self) -> list[str]:
         """Return who may read the metrics and use the exporters."""
-        return stacks.health_sources(self["topology"], self["monitors"])
+        return health_sources(self["topology"], self["monitors"])
 
     def service_ports(self) -> list[dict[str, Any]]:
         """Return this host's firewall rules for monitoring, backups and the other site."""
@@ -309,9 +314,53 @@ def with_known_ids(nodes: list[dict[str, Any]], hostvars: Any, stack: str) -> li
     return [{**node, "id": ids[node["name"]]} for node in nodes]
 
 
-def problems_of_layout(version: Any, data: Any, wal: Any, roles: Iterable[Any]) -> list[str]:
-    """Return what is wrong with the arguments of the role ``postgresql``."""
-    return list(layout_problems(str(version), str(data), str(wal or ""), list(map(str, roles))))
+def health_sources(
+    topology: Mapping[str, Any], networks: Sequence[str], poolers: Sequence[Mapping[str, Any]] = ()
+) -> list[str]:
+    """Return the addresses and networks that may use the health endpoints."""
+    # A node may use a VIP as its source address. A pooler that is given by name has to be listed as a monitor.
+    own = [*topology["all_addresses"], *(one["address"] for one in topology["virtual"].values())]
+    proxies = [spellings.address(one["host"]) for one in poolers if spellings.interface(one.get("host"))]
+    return list(dict.fromkeys([*own, *proxies, *networks]))
+
+
+def normalise(value: Any, name: str) -> Any:
+    """Return the canonical form of the value of ``pgha_<name>``."""
+    with filter_errors():
+        return inventory_variables.normalise(name, value)
+
+
+@pass_context
+def normalise_or_default(context: Context, value: Any, name: str) -> Any:
+    """Like :func:`normalise`, but a variable that is not set gets its default unless it is required."""
+    if isinstance(value, Undefined):
+        # One that is set to a template which fails is undefined too. Ansible raises its error when the result is used.
+        if name not in VARIABLES or VARIABLES[name].required or PREFIX + name in context:
+            return value
+        # Ansible's own filter distinguishes an undefined variable from a failed template or vault decryption.
+        default: Callable[..., Any] = context.environment.filters["default"]
+        if isinstance(value := default(value, None), Undefined):
+            return value
+    found = normalise(value, name)
+    if found and VARIABLES[name].read is readers.node:
+        return readers.as_in_inventory(found, context.get("groups", {}).get("pgha_database", ()))
+    return found
+
+
+def timeouts(
+    tolerance: Any,
+    *,
+    stack: str | None = None,
+    ping_targets: int = 1,
+    variables: Mapping[str, Any] | None = None,
+    settings: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """Return the timeouts of one node. Invalid explicit values are left for inventory validation to report."""
+    explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
+    with filter_errors():
+        seconds = tolerance_of(tolerance)
+    profile = stack_named(stack).inventory_rules.timeouts
+    return asdict(derive(seconds, explicit, profile=profile, ping_targets=int(ping_targets)))
 
 
 class FilterModule:
@@ -319,8 +368,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {
-            "_resolved": resolved,
-            "_layout_problems": problems_of_layout,
-            "_for_version": for_version,
-        }
+        return {"_resolved": resolved, "normalise": accept_args_markers(normalise_or_default), "timeouts": timeouts}

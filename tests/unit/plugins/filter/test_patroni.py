@@ -2,7 +2,7 @@
 """From the topology to Patroni's addresses and configuration."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_settings
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import patroni_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import patroni_layout
 

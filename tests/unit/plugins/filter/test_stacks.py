@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The filters about stacks and about who may use the health endpoints."""
 
-from ansible_collections.pgha.cluster.plugins.filter.stacks import capabilities, health_sources
+from ansible_collections.pgha.cluster.plugins.filter.configuration import health_sources
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
 
 
 def test_only_some_stacks_have_corosync():
-    assert [capabilities(name)["corosync"] for name in ("pacemaker", "drbd", "vote")] == [True, True, False]
+    found = [stack_named(name).capabilities.corosync for name in ("pacemaker", "drbd", "vote")]
+    assert found == [True, True, False]
 
 
 def test_the_sources_are_nodes_vips_proxies_and_listed_networks():

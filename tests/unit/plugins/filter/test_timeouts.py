@@ -5,7 +5,7 @@
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.timeouts import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.configuration import FilterModule
 
 timeouts = FilterModule().filters()["timeouts"]
 

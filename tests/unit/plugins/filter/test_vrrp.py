@@ -5,7 +5,7 @@
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.stacks import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import FilterModule
 
 FILTERS = FilterModule().filters()
 VIRTUAL = {kind: {"address": f"10.0.0.10{number}", "prefix": 24} for number, kind in enumerate(("write", "read"))}

@@ -5,7 +5,7 @@
 
 import re
 
-from ansible_collections.pgha.cluster.plugins.filter.config_files import session_options
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import session_options
 from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 

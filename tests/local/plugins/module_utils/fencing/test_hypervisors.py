@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import fence_primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import privileged_helper
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import fence_primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import config
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import report
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError

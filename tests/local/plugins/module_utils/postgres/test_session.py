@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.filter.config_files import session_options
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import session_options
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, info, session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import clone
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres

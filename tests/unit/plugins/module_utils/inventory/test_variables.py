@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.variables import normalise
+from ansible_collections.pgha.cluster.plugins.filter.configuration import normalise
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text import spellings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical

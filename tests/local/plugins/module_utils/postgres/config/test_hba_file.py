@@ -12,7 +12,7 @@ from typing import Any
 import psycopg2
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.config_files import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import entries, shadowed, token
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.rendering import render_all
