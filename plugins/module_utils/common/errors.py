@@ -40,6 +40,10 @@ class PghaError(Exception):
         self.expected = expected
         self.next_step = next_step
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Let pickle bypass the constructor, which differs in subclasses."""
+        return _without_constructor, (type(self), self.args), self.__dict__
+
     def as_result(self) -> dict[str, Any]:
         """Return the arguments for ``fail_json``; ``msg`` holds all parts as one text."""
         parts = [self.message]
@@ -61,6 +65,10 @@ class PghaError(Exception):
                 "next_step": self.next_step,
             },
         }
+
+
+def _without_constructor(kind: type[PghaError], arguments: tuple[Any, ...]) -> PghaError:
+    return kind.__new__(kind, *arguments)
 
 
 def system_refused(refused: OSError) -> PghaError:

@@ -8,10 +8,14 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import os
 import pwd
+import sys
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
+
+from ..errors import PghaError
 
 OWNER = "postgres"
 Result = TypeVar("Result")
@@ -29,10 +33,52 @@ def become(user: str) -> None:
     os.chdir("/")
 
 
-def as_owner(step: Callable[..., Result], *arguments: Any) -> Result:
-    """Run a function in a child process as the owner of the data directory."""
-    import multiprocessing  # noqa: PLC0415  # too slow for the privileged helper of pgha-agent
-    from concurrent.futures import ProcessPoolExecutor  # noqa: PLC0415
+def _outcome(step: Callable[..., Any], arguments: tuple[Any, ...]) -> bytes:
+    """Run the step as the owner, and return its result and its exception, pickled."""
+    import pickle  # noqa: PLC0415  # too slow for the privileged helper of pgha-agent
+    import traceback  # noqa: PLC0415
 
-    with ProcessPoolExecutor(1, multiprocessing.get_context("fork"), become, (OWNER,)) as child:
-        return child.submit(step, *arguments).result()
+    try:
+        become(OWNER)
+        return pickle.dumps((step(*arguments), None))
+    except BaseException as error:  # pylint: disable=broad-exception-caught
+        if not isinstance(error, PghaError):
+            error.add_note(traceback.format_exc())
+        return pickle.dumps((None, error))
+
+
+def _flush() -> None:
+    for stream in (sys.stdout, sys.stderr):
+        with contextlib.suppress(OSError, ValueError):
+            stream.flush()
+
+
+def as_owner(step: Callable[..., Result], *arguments: Any) -> Result:
+    """Run a function in a child process as the owner of the data directory. The child exits after that one call.
+
+    :raises PghaError: the child was killed.
+    """
+    import pickle  # noqa: PLC0415
+
+    reading, writing = os.pipe()
+    _flush()
+    if not (child := os.fork()):
+        try:
+            os.close(reading)
+            with os.fdopen(writing, "wb") as pipe:
+                pipe.write(_outcome(step, arguments))
+            _flush()
+        finally:
+            os._exit(0)
+    os.close(writing)
+    try:
+        # Not up to the end of the pipe, which a job that the step has detached keeps open.
+        with os.fdopen(reading, "rb") as answer:
+            result, error = pickle.load(answer)
+    except (EOFError, pickle.UnpicklingError):
+        raise PghaError(f"The process {child} of {OWNER} ended without a result.", next_step="run this again") from None
+    finally:
+        os.waitpid(child, 0)
+    if error is not None:
+        raise error
+    return cast("Result", result)
