@@ -16,6 +16,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..common.system.systemd import transient
 from ..common.wait import wait_until
 from ..runtime.detached import FRESH_SECONDS
 from ..runtime.records import stored, write_json
@@ -81,10 +82,9 @@ class Job:
                 self._note(request["token"])
 
     def _start(self) -> None:
-        argv = ["systemd-run", "--quiet", "--collect", "--service-type=exec", f"--unit={self.unit}", "--"]
-        # systemd expands variables in a command line.
-        words = (one.replace("$", "$$") for one in (self.config.stanza, f"--token={self.token}", *self.arguments))
-        done = self.runner([*argv, PROGRAM, *words], timeout=60)
+        command = [PROGRAM, self.config.stanza, f"--token={self.token}", *self.arguments]
+        argv = transient(command, "--service-type=exec", f"--unit={self.unit}")
+        done = self.runner(argv, timeout=60)
         if done.rc != 0:
             raise PghaError(f"{self.unit} could not be started.", ran=argv, said=done.stderr)
         wait_until(lambda: bool(self._report()), time.monotonic() + 60, f"{self.unit} reports", 0.02)
@@ -108,7 +108,7 @@ class Job:
             raise PghaError(**report["error"])
         if "lines" in report:
             self._note(report["token"], collected=True)
-            earlier = ["This is the job of an interrupted run."] * (report["token"] != self.token)
+            earlier = [] if report["token"] == self.token else ["This is the job of an interrupted run."]
             return {"finished": True, "lines": earlier + report["lines"], "warnings": report.get("warnings", [])}
         if not active:
             raise PghaError(f"{self.unit} was killed.", next_step=f"see `journalctl -u {self.unit}`; run this again")

@@ -19,9 +19,9 @@ from pathlib import Path
 from typing import IO
 
 from ..common.errors import PghaError
+from ..common.system.proc import pids, send_signal, stat_of
 from ..common.wait import wait_until
 from ..postgres.disk_space import spare_bytes
-from ..postgres.shutdown import send_signal, text_of
 
 WATCH_SECONDS, KILL_SECONDS = 0.2, 60.0
 WITH_PARENT = ("setpriv", "--pdeathsig", "TERM")
@@ -29,8 +29,7 @@ WITH_PARENT = ("setpriv", "--pdeathsig", "TERM")
 
 def _kill_group(group: int) -> bool:
     """Kill the processes of a process group; return whether there were any. A zombie has already exited."""
-    stats = {int(one.name): text_of(one / "stat").rpartition(")")[2].split() for one in Path("/proc").glob("[0-9]*")}
-    members = [pid for pid, fields in stats.items() if fields and fields[0] != "Z" and int(fields[2]) == group]
+    members = [pid for pid in pids() if (stat := stat_of(pid)) and stat.state != "Z" and stat.group == group]
     for pid in members:
         send_signal(pid, signal.SIGKILL)
     return bool(members)

@@ -23,6 +23,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.wait import wait_until
+from ..runtime import detached
 from . import history, observer, writer
 from .client import Client, Login, Timeouts, reason_of
 from .history import Outcome, State
@@ -54,6 +55,8 @@ class Traffic:
     """
 
     def __init__(self, directory: Path, address: str, login: Login, lease_seconds: float = LEASE_SECONDS) -> None:
+        # A detached process has another working directory.
+        directory = directory.absolute()
         self._directory, self._address, self._login, self._lease_seconds = directory, address, login, lease_seconds
         self._lease, self._ledger, self._windows = (directory / name for name in ("lease", "ledger", "windows"))
 
@@ -90,11 +93,6 @@ class Traffic:
         return False
 
     def _supervise(self, nodes: Mapping[str, str]) -> None:
-        os.setsid()
-        # Ansible waits until its pipes are closed.
-        null = os.open(os.devnull, os.O_RDWR)
-        for descriptor in (0, 1, 2):
-            os.dup2(null, descriptor)
         os.closerange(3, 1024)
         with (self._directory / "running").open("a", encoding="utf-8") as running:
             fcntl.flock(running, fcntl.LOCK_EX)
@@ -134,7 +132,7 @@ class Traffic:
         self._directory.mkdir(mode=0o700, parents=True)
         for path in (self._lease, self._ledger, self._windows):
             path.touch()
-        _fork(partial(self._supervise, nodes))
+        detached.spawn(partial(self._supervise, nodes))
         good = {State.ACCEPTS, State.STANDBY} | (set() if standbys_answer else {State.DOWN})
 
         def unobserved() -> set[str]:

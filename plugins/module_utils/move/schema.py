@@ -20,8 +20,8 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.text.sql import QUOTE_ALL, plain, quoted
+from ..postgres.conninfo import connection_string
 from ..postgres.gateway import SUPERUSER
-from ..postgres.rebuild.clone import conninfo
 from ..postgres.session import options, pinned
 from .side import LONG_SECONDS, SETTINGS, Side
 
@@ -93,7 +93,7 @@ class Transfer:
         if on:
             login = {**on.login, "dbname": self.database if on is self.source else self.name}
             environment = {"PGOPTIONS": options(pinned() | SETTINGS), "PGPASSWORD": str(login.pop("password", ""))}
-            argv.append(f"--dbname={conninfo(login)}")
+            argv.append(f"--dbname={connection_string(login)}")
         done = run(argv, timeout=LONG_SECONDS, env=environment)
         if done.rc:
             # The further lines of a command may have the password of a user mapping.

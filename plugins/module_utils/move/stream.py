@@ -19,7 +19,7 @@ from typing import NamedTuple
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..model.move import ROLE
-from ..postgres.rebuild.clone import conninfo
+from ..postgres.conninfo import connection_string
 from ..postgres.session import COPY, SINCE_17
 from . import gate
 from .side import LONG_SECONDS, SECONDS, Side
@@ -111,7 +111,7 @@ def prepare_role(side: Side) -> None:
 
 def address_of(source: Side, database: str) -> str:
     """Return the connection string of a subscription."""
-    return conninfo({**source.address, "dbname": database})
+    return connection_string({**source.address, "dbname": database})
 
 
 def subscribe(source: Side, copy: Side, database: str, *, copy_data: bool) -> None:

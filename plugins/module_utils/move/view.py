@@ -15,7 +15,8 @@ from typing import Any
 
 from ..common.errors import PghaError, one_line
 from ..model.move import MoveView
-from ..postgres.gateway import SUPERUSER, load_driver
+from ..postgres import conninfo
+from ..postgres.gateway import SUPERUSER
 from . import stream
 from .side import Record, Side
 
@@ -32,7 +33,7 @@ def _as_copy(own: Side, record: Record, view: MoveView) -> MoveView:
     found = {name: stream.subscription(own, name) for name in record.databases}
     if not (first := next(filter(None, found.values()), None)):
         return replace(view, problem="it has no subscription", broken=bool(record.copied))
-    lags, seconds, login = [], [], load_driver().extensions.parse_dsn(first.conninfo)
+    lags, seconds, login = [], [], conninfo.parameters(first.conninfo)
     with contextlib.closing(Side(record.peer, login, {}, seconds=SECONDS)) as source:
         for name in sorted({*source.databases(), *found}):
             if name not in record.copied:

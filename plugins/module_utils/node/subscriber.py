@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ..common.system.proc import text_of
 from ..postgres.local.processes import SUBSCRIBES, Processes
-from ..postgres.shutdown import text_of
 from .config import NodeConfig
 from .monitoring.events import Event, Kind
 from .state.snapshot import PRIMARY, STANDBY, STOPPED, ServiceView

@@ -21,11 +21,11 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.system.identity import acting_as
+from ..common.system.proc import text_of
 from ..migrations.ocf_files import keeps_upstream
 from ..postgres.instance import Instance
 from ..postgres.local.ping import forks
 from ..postgres.local.processes import Processes
-from ..postgres.shutdown import text_of
 from ..runtime import site_state
 from . import requests
 from .conf_files import ConfFiles

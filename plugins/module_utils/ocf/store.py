@@ -15,11 +15,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ..common.files import file_lock
+from ..common.system.proc import text_of
 from ..common.unknown import Unknown
 from ..migrations.ocf_files import newest_record
 from ..postgres.instance import Instance
 from ..postgres.local.processes import Processes
-from ..postgres.shutdown import text_of
 from ..runtime import records
 from ..runtime.reserve import keep_spare
 from .core.decide import may_be_primary

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes the timeouts in the ``primary_conninfo`` of a running standby.
+"""Reads and writes connection strings, and changes the timeouts in the ``primary_conninfo`` of a running standby.
 
 The resource agent and pgha-agent write that setting only when they start PostgreSQL. A reload applies a new value: the
 WAL receiver reconnects.
@@ -30,21 +30,41 @@ IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_c
 _PAIR = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)")
 
 
-def parameters(conninfo: str) -> dict[str, str]:
-    """Return the parameters of a connection string without quoted values."""
+def _as_written(conninfo: str) -> dict[str, str]:
     return dict(_PAIR.findall(conninfo))
 
 
+def _unquoted(value: str) -> str:
+    if value.startswith("'"):
+        value = value[1:-1]
+    return re.sub(r"\\(.)", r"\1", value)
+
+
+def _quoted(value: object) -> str:
+    escaped = str(value).replace("\\", "\\\\").replace("'", "\\'")
+    return f"'{escaped}'"
+
+
+def parameters(conninfo: str) -> dict[str, str]:
+    """Parse a connection string of keywords and values, as libpq does."""
+    return {key: _unquoted(value) for key, value in _as_written(conninfo).items()}
+
+
+def connection_string(login: Mapping[str, Any]) -> str:
+    """Return libpq's parameters as a connection string."""
+    return " ".join(f"{key}={_quoted(value)}" for key, value in sorted(login.items()))
+
+
 def merged(conninfo: str, options: str) -> str:
-    """Return the connection string with these options set; unchanged if it already has them."""
-    current = parameters(conninfo)
-    wanted = current | parameters(options)
+    """Return the connection string with these options set. The rest keeps its spelling, which the managers compare."""
+    current = _as_written(conninfo)
+    wanted = current | _as_written(options)
     return conninfo if wanted == current else " ".join(f"{key}={value}" for key, value in wanted.items())
 
 
 def sender_timeout(conninfo: str) -> float:
     """Return the ``wal_sender_timeout`` of a connection string in milliseconds, or -1 if it sets none."""
-    found = re.search(r"wal_sender_timeout=(\d+)", conninfo)
+    found = re.search(r"wal_sender_timeout=(\d+)", parameters(conninfo).get("options", ""))
     return -1 if found is None else int(found[1]) or math.inf
 
 

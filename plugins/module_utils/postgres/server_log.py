@@ -13,8 +13,8 @@ import os
 import re
 from pathlib import Path
 
+from ..common.system.proc import text_of
 from ..common.text.redaction import redacted
-from .shutdown import text_of
 
 TAIL_BYTES, QUOTE_CHARACTERS = 256 * 1024, 300
 _ENTRY = re.compile(

@@ -7,15 +7,11 @@ PostgreSQL waits, without a limit, until every replication client has confirmed 
 of files, and (before 18) for connections that have not sent their startup packet. It accepts no session by then, so
 this works with signals. It never starts a shutdown, and does nothing to a server that is not shutting down.
 
-The Pacemaker stacks install this file on the nodes as a script, so it may import only the standard library.
-
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-import argparse
-import contextlib
 import fcntl
 import os
 import re
@@ -26,6 +22,8 @@ import sys
 import time
 from collections.abc import Collection, Sequence
 from pathlib import Path
+
+from ..common.system.proc import pids, send_signal, stat_of, text_of
 
 GRACE_SECONDS = 0.5
 """A replication client that keeps up receives the last commits in this time."""
@@ -41,23 +39,10 @@ SHUT_DOWN = (1, 2)
 """DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY."""
 
 
-def text_of(path: Path) -> str:
-    """Return a file's text, or an empty string: processes and PID files come and go while they are read."""
-    with contextlib.suppress(OSError):
-        return path.read_text(encoding="utf-8", errors="replace")
-    return ""
-
-
 def _parent(pid: int) -> int | None:
     """Return the parent of a process; None when it has ended."""
-    fields = text_of(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split()
-    return int(fields[1]) if fields and fields[0] != "Z" else None
-
-
-def send_signal(pid: int, number: signal.Signals) -> None:
-    """Signal a process, unless it has ended."""
-    with contextlib.suppress(ProcessLookupError):
-        os.kill(pid, number)
+    stat = stat_of(pid)
+    return stat.parent if stat and stat.state != "Z" else None
 
 
 def has_shutdown_checkpoint(data: Path) -> bool:
@@ -109,7 +94,7 @@ class Shutdown:
         self._next = now + REPEAT_SECONDS
         self.began = now if self.began is None else self.began
         waited = now - self.began
-        candidates = self._first if waited < GRACE_SECONDS else [int(one.name) for one in Path("/proc").glob("[0-9]*")]
+        candidates = self._first if waited < GRACE_SECONDS else pids()
         children = {pid for pid in candidates if _parent(pid) == self.postmaster}
         archivers = {pid for pid in children if ARCHIVER.match(text_of(Path(f"/proc/{pid}/cmdline")))}
         # The checkpointer, the logger and the I/O workers ignore SIGTERM; the others have already been signalled.
@@ -149,8 +134,17 @@ def archive_remaining(data: Path, command: str) -> bool:
     return True
 
 
+def command() -> list[str]:
+    """Return the command that runs :func:`main` in another process, from the same release as this one."""
+    root = str(Path(__file__).parents[__name__.count(".")])
+    code = f"import sys; sys.path.insert(0, {root!r}); from {__name__} import main; sys.exit(main(sys.argv[1:]))"
+    return [sys.executable, "-ISB", "-c", code]
+
+
 def main(words: Sequence[str]) -> int:
     """Supervise one shutdown, as PostgreSQL's user, until the postmaster exits."""
+    import argparse  # noqa: PLC0415  # the resource agent imports this module at each start
+
     parser = argparse.ArgumentParser(description="Keep clients from holding up a fast shutdown of PostgreSQL.")
     parser.add_argument("data", type=Path, help="the data directory")
     parser.add_argument("--spare", type=int, nargs="*", default=[], help="WAL senders of the cluster's standbys")
@@ -178,7 +172,3 @@ def main(words: Sequence[str]) -> int:
         fcntl.flock(os.open(given.data / "pg_wal" / "archive_status", os.O_RDONLY), fcntl.LOCK_EX)
         return 0 if archive_remaining(given.data, command) else 1
     return 0
-
-
-if __name__ == "__main__":
-    raise SystemExit(main(sys.argv[1:]))

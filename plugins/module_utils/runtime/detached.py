@@ -12,12 +12,13 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import functools
 import json
 import os
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, NoReturn, TextIO
+from typing import Any, TextIO
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
@@ -37,8 +38,11 @@ def _outcome(work: Work) -> dict[str, Any]:
         return {"error": {"message": f"The job has failed: {error!r}."}}
 
 
-def _detach(lock: TextIO, path: Path, key: str, work: Work) -> NoReturn:
-    """Leave the caller's session, and the pipes that Ansible waits for. The lock is inherited."""
+def spawn(work: Callable[[], None]) -> None:
+    """Run work outside the caller's session, and without the pipes that Ansible waits for. It inherits other files."""
+    if child := os.fork():
+        os.waitpid(child, 0)
+        return
     try:
         os.setsid()
         if not os.fork():
@@ -46,13 +50,18 @@ def _detach(lock: TextIO, path: Path, key: str, work: Work) -> NoReturn:
             nowhere = os.open(os.devnull, os.O_RDWR)
             for stream in range(3):
                 os.dup2(nowhere, stream)
-            lock.truncate(0)
-            os.write(lock.fileno(), f"{os.getpid()}\n".encode())
-            outcome = _outcome(work)
-            lock.truncate(0)
-            write_atomically(path, json.dumps({"key": key, "ended": time.time(), **outcome}), 0o600)
+            work()
     finally:
         os._exit(0)
+
+
+def _run(lock: TextIO, path: Path, key: str, work: Work) -> None:
+    """Do the job under the inherited lock."""
+    lock.truncate(0)
+    os.write(lock.fileno(), f"{os.getpid()}\n".encode())
+    outcome = _outcome(work)
+    lock.truncate(0)
+    write_atomically(path, json.dumps({"key": key, "ended": time.time(), **outcome}), 0o600)
 
 
 def _acquire(lock: TextIO, deadline: float) -> bool:
@@ -115,6 +124,4 @@ def follow(base: Path, key: str, work: Work, seconds: float, token: str = "") ->
                     )
             write_atomically(follower, token, 0o600)
             write_atomically(path, json.dumps({"key": key}), 0o600)
-            if not (child := os.fork()):
-                _detach(lock, path, key, work)
-            os.waitpid(child, 0)
+            spawn(functools.partial(_run, lock, path, key, work))

@@ -18,6 +18,7 @@ from dataclasses import replace
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..common.system.systemd import transient
 from ..common.unknown import Unknown
 from ..model.site import SiteView
 from ..postgres import gateway
@@ -138,7 +139,7 @@ class Follower:
         # pg_rewind goes by what was replayed.
         if allowed and local and local.replayed > found.point.value and self._schedule.due("rewind"):
             LOG.warning("%s, without a commit: rewinding", DIVERGED)
-            self._run(["systemd-run", "--quiet", "--collect", "--unit=pgha-site-rewind", PROGRAM, "rewind"], timeout=30)
+            self._run(transient([PROGRAM, "rewind"], "--unit=pgha-site-rewind"), timeout=30)
 
     def _obstacle(self, state: SiteState, primary: Answer, local: Local | None) -> str:
         """Return why this node must not stream from a primary; empty if it may."""

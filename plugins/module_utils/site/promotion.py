@@ -16,13 +16,13 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
+from ..common.system.proc import text_of
 from ..common.unknown import Unknown
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..node.managers.base import Manager
 from ..postgres import gateway
 from ..postgres.local.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.model import Lsn
-from ..postgres.shutdown import text_of
 from ..postgres.wal.wal_extent import Extent
 from ..runtime.site_state import Phase, SiteState
 from . import assessment, protocol, received, source_stop, text_indexes

@@ -25,10 +25,10 @@ from typing import Any
 
 from ..common.files import sync
 from ..common.system.identity import acting_as
+from ..common.system.proc import send_signal, text_of
 from ..common.wait import wait_until
-from ..postgres.rebuild.clone import conninfo
+from ..postgres.conninfo import connection_string
 from ..postgres.session import options, pinned
-from ..postgres.shutdown import send_signal, text_of
 from ..postgres.wal.wal_files import is_written, last_written, segment_name
 from . import received
 from .config import SiteConfig
@@ -84,7 +84,7 @@ class Receiver:
             else:
                 partial.touch(0o600)
         login = {**login, **KEEPALIVE, "options": f"{options(pinned())} {login['options']}"}
-        argv = [str(config.binaries / "pg_receivewal"), "--directory=.", f"--dbname={conninfo(login)}"]
+        argv = [str(config.binaries / "pg_receivewal"), "--directory=.", f"--dbname={connection_string(login)}"]
         argv += ["--no-loop", "--no-password", "--synchronous", "--status-interval=3", *[f"--slot={slot}"] * bool(slot)]
         owner = pwd.getpwnam(config.owner)
         user: dict[str, Any] = {"user": owner.pw_uid, "group": owner.pw_gid, "extra_groups": []}

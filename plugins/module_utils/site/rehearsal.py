@@ -15,10 +15,10 @@ from dataclasses import asdict, dataclass, replace
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
+from ..common.system.proc import text_of
 from ..postgres import gateway, pgdata
 from ..postgres.config import private_instance
 from ..postgres.contents.verification import DATABASES
-from ..postgres.shutdown import text_of
 from ..runtime.site_state import Phase
 from . import assessment, copy, received, writable_copy
 from .config import REPOSITORY, SiteConfig

@@ -15,9 +15,9 @@ from ..common.errors import ParseError
 from ..common.runner import run
 from ..common.unknown import Unknown
 from ..postgres import parse
+from ..postgres.conninfo import connection_string
 from ..postgres.local import ping as postgres_ping
 from ..postgres.model import Lsn, Position, State
-from ..postgres.rebuild.clone import conninfo
 from ..postgres.wal.wal_extent import Extent
 from . import protocol, received
 from .config import SiteConfig
@@ -46,7 +46,7 @@ def port_of(config: SiteConfig, answer: Answer) -> Port:
     if not answer.error:
         return Port.OPEN
     peer = config.peer
-    place = conninfo({"host": answer.host, "port": peer.port, "user": peer.user, "dbname": "postgres"})
+    place = connection_string({"host": answer.host, "port": peer.port, "user": peer.user, "dbname": "postgres"})
     argv = [str(config.binaries / "pg_isready"), f"--dbname={place}", f"--timeout={PATIENCE_SECONDS:.0f}"]
     if found := {0: Port.OPEN, 1: Port.IN_TRANSITION}.get(run(argv, timeout=60).rc):
         return found

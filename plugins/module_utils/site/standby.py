@@ -29,6 +29,7 @@ from ..model.site import SITE_PREFIX, site_slot
 from ..patroni.settings import slot_of
 from ..postgres import harmless_log, pgdata, server_log
 from ..postgres.config import auto_conf, private_instance
+from ..postgres.conninfo import connection_string
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import QUERY_SECONDS
 from ..postgres.instance import Instance
@@ -39,7 +40,6 @@ from ..postgres.local.processes import Processes
 from ..postgres.local.startup import prepare_standby
 from ..postgres.local.upstream import set_upstream, write
 from ..postgres.model import Lsn, Position
-from ..postgres.rebuild.clone import conninfo
 from ..postgres.rebuild.rewind import ALL_WAL
 from ..runtime.site_state import Phase, SiteState
 from .config import CLUSTER, REPOSITORY, SiteConfig
@@ -165,7 +165,7 @@ class Standby:
         """
         config, own = self._config, self._config.file("upstream.conf")
         changed = write(self.conf, auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)}))
-        wanted = conninfo(self.stream_login(upstream)) if upstream else ""
+        wanted = connection_string(self.stream_login(upstream)) if upstream else ""
         if upstream is not None and set_upstream(own, wanted, config.slot * slot):
             changed = True
             self.receiver.stop()

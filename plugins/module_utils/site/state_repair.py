@@ -12,9 +12,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ..common.system.proc import text_of
 from ..common.unknown import Unknown
 from ..postgres import pgdata
-from ..postgres.shutdown import text_of
 from ..runtime import site_state
 from ..runtime.site_state import Phase, SiteState
 from .config import CLUSTER, SiteConfig

@@ -3,13 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The psql and pg_ctl of the stack drbd, rendered by Ansible, with a real PostgreSQL and a user's settings."""
 
-import shutil
 import signal
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show_templates
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -42,7 +41,7 @@ def rendered(server: LocalPostgres, tmp_path: Path) -> tuple[str, str]:
         "tasks": [show_templates(role / "templates" / f"{name}.j2" for name in names)],
     }
     [texts] = evaluate(tmp_path, play)
-    shutil.copy(shutdown.__file__, server.directory)
+    server.install_shutdown_program()
     for name, original in zip(names, texts, strict=True):
         text = original
         for fixed in ("/usr/local/lib/pgha", "/var/run/postgresql", "/var/lib/pgha"):

@@ -17,6 +17,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy.releases import LAUNCHER
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 
@@ -64,6 +66,15 @@ class LocalPostgres:
     def version(self) -> int:
         """Its major version."""
         return int((self.data / "PG_VERSION").read_text())
+
+    def install_shutdown_program(self) -> str:
+        """Install ``shutdown.py`` as on a node, where the owner can read it; return its path."""
+        for name in ("postgres/shutdown.py", "common/system/proc.py"):
+            (copy := self.directory / "pgha" / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(Path(shutdown.__file__).parents[1] / name, copy)
+        program = self.directory / "shutdown.py"
+        program.write_text(LAUNCHER.format(module="pgha.postgres.shutdown", current=str(self.directory)))
+        return str(program)
 
     def spawn(self, program: str, *words: object, **environment: str) -> subprocess.Popen[str]:
         """Start one of PostgreSQL's programs, or any other by its absolute path, as the owner."""

@@ -38,6 +38,7 @@ from ...common.errors import PghaError, one_line
 from ...common.runner import Runner, run
 from ...common.settings_file import read_settings
 from ...common.system.identity import acting_as
+from ...common.system.systemd import transient
 from ...common.system.users import OWNER, become
 from ...common.unknown import Unknown
 from ...common.wait import wait_until
@@ -181,10 +182,11 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
         spared, first = senders(session, str(config["peer"]))
     if not spared:
         return
-    call = ["systemd-run", "--quiet", "--collect", f"--uid={OWNER}", "--property=SyslogIdentifier=pgha-shutdown"]
-    call += [sys.executable, "-IS", shutdown.__file__, _instance(config).data_directory, "--archive-rest"]
-    call += [f"--archiver-seconds={ARCHIVER_SECONDS}", f"--begins-within={BEGIN_SECONDS}"]
-    done = runner([*call, "--spare", *map(str, spared), "--first", *map(str, first)], timeout=END_SECONDS)
+    command = [*shutdown.command(), _instance(config).data_directory, "--archive-rest"]
+    command += [f"--archiver-seconds={ARCHIVER_SECONDS}", f"--begins-within={BEGIN_SECONDS}"]
+    command += ["--spare", *map(str, spared), "--first", *map(str, first)]
+    call = transient(command, f"--uid={OWNER}", "--property=SyslogIdentifier=pgha-shutdown")
+    done = runner(call, timeout=END_SECONDS)
     if done.rc != 0:
         raise PghaError("systemd-run failed.", ran=call, said=done.stderr)
 

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ..errors import PghaError
 from ..runner import Runner, output_of
+from .proc import stat_of
 
 PACKAGE_DATABASE = Path("/var/lib/dpkg/status")
 _INSTALL = re.compile(r"^Inst (\S+) (?:\[(\S+)\] )?\((\S+)", re.MULTILINE)
@@ -43,8 +44,9 @@ def upgradable(runner: Runner) -> list[str]:
 def started_at(proc: Path = Path("/proc")) -> float:
     """Return when init started, which in a container is later than the kernel's boot."""
     boot = re.findall(r"^btime (\d+)", (proc / "stat").read_text(encoding="utf-8"), re.MULTILINE)[0]
-    ticks = (proc / "1/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[19]
-    return int(boot) + int(ticks) / os.sysconf("SC_CLK_TCK")
+    if (init := stat_of(1, proc)) is None:
+        raise PghaError(f"{proc}/1/stat cannot be read.", next_step="run this as root")
+    return int(boot) + init.started / os.sysconf("SC_CLK_TCK")
 
 
 def changed_since_boot() -> bool:

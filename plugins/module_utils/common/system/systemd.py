@@ -182,3 +182,9 @@ def converge(runner: Runner, wanted: Mapping[str, Any], *, check_mode: bool, edi
     before = "".join(f"{name} has not read {path}\n" for path in newer)
     after = "".join(f"systemctl {step} {name}\n" for step in steps)
     return {"changed": bool(steps), "steps": steps, "newer": newer, "diff": {"before": before, "after": after}}
+
+
+def transient(command: Sequence[str], *options: str) -> list[str]:
+    """Return the command that starts another as a transient service, outside the caller's unit and sandbox."""
+    # systemd expands variables in a command line.
+    return ["systemd-run", "--quiet", "--collect", *options, "--", *(word.replace("$", "$$") for word in command)]

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ...common.runner import as_user, run
-from ..shutdown import text_of
+from ...common.system.proc import text_of
 
 PATH = Path("/etc/security/limits.d/pgha-postgresql.conf")
 UNLIMITED = "unlimited"

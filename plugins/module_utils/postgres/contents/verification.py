@@ -22,8 +22,8 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...common.wait import wait_until
+from ..conninfo import connection_string
 from ..gateway import Session
-from ..rebuild.clone import conninfo
 from ..session import copy_options
 from . import damage
 
@@ -91,7 +91,7 @@ class Verification:
 
     def check_pages(self) -> None:
         """Check the checksum of every page."""
-        source = conninfo(
+        source = connection_string(
             {**self.login, "application_name": "pgha_verify", "options": f"{copy_options()} -c lc_messages=C"}
         )
         argv = ["setpriv", "--pdeathsig", "TERM", str(self.binaries / "pg_basebackup"), f"--dbname={source}"]

@@ -21,11 +21,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ...common.settings_file import known_fields
+from ...common.system.proc import text_of
 from ...common.unknown import Unknown
 from ...runtime import records
 from ...runtime.loop import Worker
 from ..disk_space import data_places, mounts_of
-from ..shutdown import text_of
 from .write_probe import LATE_SECONDS, WriteResult
 
 PUBLISHED = Path("/run/pgha-node/disks.json")

@@ -18,8 +18,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ...common.errors import PghaError
+from ...common.system.proc import pids, send_signal, stat_of, text_of
 from ...common.wait import wait_until
-from ..shutdown import Shutdown, has_shutdown_checkpoint, send_signal, text_of
+from ..shutdown import Shutdown, has_shutdown_checkpoint
 
 NAMES = frozenset({"postgres", "postmaster"})
 QUIT_SECONDS, KILL_SECONDS = 5.0, 10.0
@@ -37,11 +38,6 @@ class Postmaster:
 
     pid: int
     started: int
-
-
-def started_of(stat: str) -> int:
-    """Parse the start time from ``/proc/<pid>/stat``. The process name may contain spaces and parentheses."""
-    return int(stat.rpartition(")")[2].split()[19])
 
 
 def belongs(command: str, groups: str, *, unit: str, data_directory: str) -> bool:
@@ -124,7 +120,8 @@ class Processes:
 
     def state(self, pid: int) -> str:
         """Return the kernel's letter for the state of a process; empty when it is gone."""
-        return self._read(pid, "stat").rpartition(")")[2][1:2]
+        stat = stat_of(pid, self._proc)
+        return stat.state if stat else ""
 
     def title(self, pid: int) -> str:
         """Return the command line of a process, in which a child of the postmaster says what it does."""
@@ -132,7 +129,7 @@ class Processes:
 
     def all(self) -> list[int]:
         """Return every process, including orphans and a manually started server."""
-        return [int(one.name) for one in os.scandir(self._proc) if one.name.isdigit() and self.includes(int(one.name))]
+        return [pid for pid in pids(self._proc) if self.includes(pid)]
 
     def _pid_file(self) -> list[str]:
         return [line.strip() for line in text_of(self._pid_path).split("\n")]
@@ -152,7 +149,7 @@ class Processes:
     def identify(self) -> Postmaster | None:
         """Return the postmaster in a form that no later one can have."""
         pid = self.postmaster()
-        return Postmaster(pid, started_of(stat)) if pid and (stat := self._read(pid, "stat")) else None
+        return Postmaster(pid, stat.started) if pid and (stat := stat_of(pid, self._proc)) else None
 
     def has_crashed(self, pid: int) -> bool:
         """Return that of a postmaster that has exited. Even an immediate shutdown removes the PID file first."""
@@ -228,8 +225,8 @@ class Processes:
     def signal_all(self, number: signal.Signals) -> list[int]:
         """Signal every process, and return them. The postmaster is last, so that no apply worker outlives it."""
         found = self.all()
-        parents = {word for pid in found for word in self._read(pid, "stat").rpartition(")")[2].split()[1:2]}
-        for pid in sorted(found, key=lambda pid: str(pid) in parents):
+        parents = {stat.parent for pid in found if (stat := stat_of(pid, self._proc))}
+        for pid in sorted(found, key=lambda pid: pid in parents):
             send_signal(pid, number)
         return found
 

@@ -35,6 +35,7 @@ from ...common.files import sync
 from ...common.runner import Runner, output_of, run
 from ...runtime.records import write_json
 from .. import parse
+from ..conninfo import connection_string
 from ..pgdata import backup, beside, record
 from ..session import copy_options
 from ..wal.wal_directory import STAGING
@@ -67,21 +68,11 @@ class CloneOptions:
     wal_directory: Path | None = None
 
 
-def _quoted(value: Any) -> str:
-    text = str(value).replace("\\", "\\\\").replace("'", "\\'")
-    return f"'{text}'"
-
-
-def conninfo(parameters: Mapping[str, Any]) -> str:
-    """Return a libpq connection string."""
-    return " ".join(f"{key}={_quoted(value)}" for key, value in sorted(parameters.items()))
-
-
 def _dbname_option(options: CloneOptions) -> str:
     """Return the --dbname option for pg_basebackup and pg_receivewal."""
     # A distinct name keeps the clone from counting as a synchronous standby. For the same reason plan.py refuses "*".
     parameters = {**options.connection, "application_name": "pgha_clone", "options": copy_options()}
-    return f"--dbname={conninfo(parameters)}"
+    return f"--dbname={connection_string(parameters)}"
 
 
 def _environment(password: str | None) -> dict[str, str]:

@@ -34,13 +34,14 @@ from ...common.runner import Completed, Runner, run
 from ...runtime.records import write_json
 from .. import gateway, parse, pgdata
 from ..config.start_guard import permitted
+from ..conninfo import connection_string
 from ..model import Control, History, Lsn, Position, State
 from ..session import copy_options
 from ..wal import wal_supply
 from ..wal.wal_files import is_written, position_in, segment_name, segment_on, segments_between, start_of, waldump
 from ..wal.wal_supply import WalArchive
 from . import file_access, tablespace_isolation
-from .clone import conninfo, report_of, run_copy
+from .clone import report_of, run_copy
 from .pgdata_swap import mark_standby
 from .plan import Source
 
@@ -149,7 +150,7 @@ class Rewinder:
         return [
             str(self.binaries / "pg_rewind"),
             f"--target-pgdata={self.data}",
-            f"--source-server={conninfo(parameters)}",
+            f"--source-server={connection_string(parameters)}",
             "--progress",
             # The server has already been shut down cleanly, with its WAL retained.
             "--no-ensure-shutdown",

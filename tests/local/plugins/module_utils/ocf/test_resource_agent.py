@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.proc import text_of
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Lockout, Member
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator, requests
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
@@ -22,7 +23,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.shutdown import text_of
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT

@@ -5,9 +5,9 @@
 WAL."""
 
 import contextlib
-import shutil
 import signal
 import socket
+import subprocess
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -85,12 +85,17 @@ def _pair() -> Iterator[tuple[LocalPostgres, LocalPostgres]]:
 
 
 def helper(server: LocalPostgres, *more: str) -> list[str]:
-    """Return the command that runs the helper as a stand-alone script, as on the nodes."""
-    program = str(shutil.copy(shutdown.__file__, server.directory))
+    """Return the command that runs the helper through its launcher, as on the nodes."""
+    program = server.install_shutdown_program()
     with contextlib.closing(Session(**server.login)) as session:
         spared, first = senders(session, "n2")
     pids = ["--spare", *map(str, spared), "--first", *map(str, first)]
     return ["/usr/bin/python3", "-IS", program, str(server.data), *pids, *more]
+
+
+def test_the_command_of_pgha_agent_runs_the_helper() -> None:
+    done = subprocess.run([*shutdown.command(), "--help"], capture_output=True, text=True, check=True, cwd="/")
+    assert "--archive-rest" in done.stdout
 
 
 def logs(server: LocalPostgres) -> str:

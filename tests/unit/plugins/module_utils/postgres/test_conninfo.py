@@ -6,7 +6,12 @@
 import math
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conninfo import merged, sender_timeout
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conninfo import (
+    connection_string,
+    merged,
+    parameters,
+    sender_timeout,
+)
 
 
 def test_only_the_named_options_change() -> None:
@@ -28,3 +33,9 @@ def test_a_string_that_has_the_options_is_unchanged() -> None:
 )
 def test_the_sender_timeout_of_a_connection(conninfo: str, expected: float) -> None:
     assert sender_timeout(conninfo) == expected
+
+
+def test_any_value_is_read_as_it_was_written():
+    login = {"host": "a,b", "options": "-c role=none", "passfile": "/it's a\\path", "password": ""}
+    assert parameters(connection_string(login)) == login
+    assert parameters(r"host = a options=-c\ jit=off") == {"host": "a", "options": "-c jit=off"}

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.proc import Stat, stat_of
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import (
     Postmaster,
     Processes,
     belongs,
     contained,
     require_visible_processes,
-    started_of,
 )
 
 UNIT, DATA = "postgresql@15-main.service", "/var/lib/postgresql/15/main"
@@ -38,9 +38,12 @@ def test_which_instance_a_process_belongs_to(command: str, groups: str, ours: bo
     assert belongs(command, groups, unit=UNIT, data_directory=DATA) is ours
 
 
-def test_the_start_time_is_parsed() -> None:
+def test_the_start_time_is_parsed(tmp_path: Path) -> None:
     fields = " ".join(str(number) for number in range(4, 53))
-    assert started_of(f"77 (post) gres) S {fields}") == 22
+    (tmp_path / "77").mkdir()
+    (tmp_path / "77/stat").write_text(f"77 (post) gres) S {fields}")
+    assert stat_of(77, tmp_path) == Stat("S", parent=4, group=5, started=22)
+    assert stat_of(78, tmp_path) is None
 
 
 def process(proc: Path, pid: int, *, comm: str = "postgres", state: str = "S", command: str = SERVER) -> None:
