@@ -56,12 +56,6 @@
   environment: "{{ pgha_module_environment }}"
   vars: &instance
     __pgha_plan: "{{ hostvars['localhost']['__pgha_dissolve'] | default({'primary': 'pgha_database', 'standbys': []}) }}"
-    __pgha_instance:
-      unit: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
-      data: "{{ postgresql_data_directory }}"
-      binaries: "{{ postgresql_bin_directory }}"
-      config: "{{ postgresql_config_directory }}"
-      port: "{{ postgresql_port }}"
   tasks:
     - name: Stop in check mode
       ansible.builtin.meta: end_play
@@ -76,7 +70,7 @@
       pgha.cluster._removal:
         state: stopped
         cluster: "{{ pgha_config.cluster_name }}"
-        postgres: "{{ __pgha_instance }}"
+        postgres: "{{ __postgresql_instance }}"
       when: inventory_hostname != __pgha_plan.primary
 
     # Asynchronous, so that PostgreSQL starts again even if the controller is lost.
@@ -84,7 +78,7 @@
       pgha.cluster._removal:
         state: plain
         cluster: "{{ pgha_config.cluster_name }}"
-        postgres: "{{ __pgha_instance }}"
+        postgres: "{{ __postgresql_instance }}"
         slots: "{{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '') }}"
       async: 86400
       poll: 2

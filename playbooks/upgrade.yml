@@ -40,13 +40,7 @@
     - name: Inspect the node
       pgha.cluster.pg_upgrade:
         state: inspected
-        new:
-          version: "{{ postgresql_version }}"
-          cluster: "{{ postgresql_cluster }}"
-          data_directory: "{{ postgresql_data_directory }}"
-          bin_directory: "{{ postgresql_bin_directory }}"
-          config_directory: "{{ postgresql_config_directory }}"
-          port: "{{ postgresql_port }}"
+        new: "{{ __postgresql_instance }}"
       register: __pgha_inspected
 
 - name: Check the identity and the secrets of the nodes

@@ -66,7 +66,7 @@ import json
 from typing import Any
 
 from ..module_utils.backup import new_cluster
-from ..module_utils.backup.config import BackupConfig
+from ..module_utils.backup.config import config_of
 from ..module_utils.backup.target import Target
 from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres import pgdata
@@ -80,7 +80,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Start or follow the copy."""
     if check_mode:
         return {"changed": True, "finished": True, "lines": []}
-    config, target = BackupConfig(**params["settings"]), Target(**params["target"])
+    config, target = config_of(params["settings"]), Target(**params["target"])
 
     def job() -> dict[str, Any]:
         return {"lines": new_cluster.copy(config, json.loads(params["repository"]), target)}

@@ -37,7 +37,6 @@ from ..module_utils.node import config
 from ..module_utils.node.managers.base import PROMOTE_SECONDS, Manager, manager_of, wait_until_redundant
 from ..module_utils.node.state.service import PostgresProbe
 from ..module_utils.node.state.snapshot import PRIMARY
-from ..module_utils.postgres.gateway import SUPERUSER
 from ..module_utils.postgres.pooler import checkpoints
 
 
@@ -50,7 +49,7 @@ def work(node: config.NodeConfig, manager: Manager, *, check_mode: bool) -> dict
         )
     if check_mode:
         return {"changed": True}
-    checkpoints(node.login(SUPERUSER))
+    checkpoints(node.instance.login())
     with contextlib.closing(PostgresProbe(node)) as probe:
         postmaster = probe.processes.identify()
         manager.restart_primary()

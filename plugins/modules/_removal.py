@@ -32,7 +32,7 @@ options:
     type: str
     required: true
   postgres:
-    description: The C(unit), C(data), C(binaries), C(config) and C(port) of a node.
+    description: The instance of a node, as the role C(postgresql) describes it.
     type: dict
   slots:
     description: The replication slots to drop.
@@ -86,12 +86,12 @@ done:
 """
 
 from dataclasses import fields
-from pathlib import Path
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.node.removal import Duties, Instance, Removal
+from ..module_utils.node.removal import Duties, Removal
+from ..module_utils.postgres.instance import Instance
 
 
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
@@ -103,8 +103,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     elif params["state"] == "left":
         removal.leave(duties)
     else:
-        data, binaries, config = (Path(given[key]) for key in ("data", "binaries", "config"))
-        instance = Instance(given["unit"], data, binaries, config, int(given["port"]))
+        instance = Instance.of(given)
         if params["state"] == "stopped":
             removal.stop_standby(instance)
         else:

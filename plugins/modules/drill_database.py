@@ -58,7 +58,7 @@ def work(params: dict[str, Any], node: config.NodeConfig) -> dict[str, Any]:
     with contextlib.closing(PostgresProbe(node)) as probe:
         if probe.read([]).state != PRIMARY:
             return {"changed": False}
-    login = node.login(SUPERUSER)
+    login = node.instance.login()
     with contextlib.closing(Session(owner=SUPERUSER, options=session.options(session.PASSWORD), **login)) as local:
         owners = [owner for (owner,) in local.ask(OWNER, (NAME,))]
         if owners not in ([], [NAME]):

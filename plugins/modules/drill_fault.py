@@ -80,13 +80,13 @@ def stall_command(pids: list[int], seconds: float) -> list[str]:
 def _stall(node: config.NodeConfig, runner: Runner) -> None:
     shown = show(runner, node.membership_unit, ["MainPID"])
     # PID 0 would signal the whole process group.
-    pids = [pid for pid in (int(shown.partition("=")[2]), *Processes(Path(node.data_directory)).all()) if pid]
+    pids = [pid for pid in (int(shown.partition("=")[2]), *Processes(node.instance.data).all()) if pid]
     argv = stall_command(pids, STALL_SHARE * node.tolerance)
     output_of(argv, "The stall could not be injected.", timeout=node.tolerance + NOTICE_SECONDS, runner=runner)
 
 
 def _hang(node: config.NodeConfig, postmaster: int, runner: Runner) -> None:
-    processes, seconds = Processes(Path(node.data_directory)), hang_seconds(node.tolerance) + NOTICE_SECONDS
+    processes, seconds = Processes(node.instance.data), hang_seconds(node.tolerance) + NOTICE_SECONDS
     argv = [word for word in stall_command(processes.all(), seconds) if word != "--wait"]
     output_of(argv, "The hang could not be injected.", timeout=NOTICE_SECONDS, runner=runner)
     try:
@@ -125,7 +125,7 @@ def isolate(
 
 def work(fault: str, node: config.NodeConfig, runner: Runner, published: Path = snapshot.PATH) -> dict[str, Any]:
     """Inject the fault, if this node is still the primary of a redundant cluster."""
-    state, pid = snapshot.read(time.monotonic(), published), pgdata.postmaster_pid(Path(node.data_directory))
+    state, pid = snapshot.read(time.monotonic(), published), pgdata.postmaster_pid(node.instance.data)
     if state is None or state.role != snapshot.PRIMARY or not state.redundant or pid is None:
         raise PghaError(f"{node.name} is no longer the primary of a redundant cluster, so no fault was injected.")
     if fault == "stall":

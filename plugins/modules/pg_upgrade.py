@@ -28,7 +28,7 @@ options:
     choices: [inspected, checked, begun, linked, received, rolled_back, absent, switched, sampled, finished]
     required: true
   new:
-    description: For V(inspected), the C(version), C(cluster), C(port) and the three directories of the new version.
+    description: For V(inspected), the instance of the new version, as the role C(postgresql) describes it.
     type: dict
   order:
     description: For V(checked) and V(begun), this node's order from M(pgha.cluster.cluster_upgrade_check).
@@ -79,6 +79,7 @@ lines:
 
 import time
 from collections.abc import Callable
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -90,8 +91,9 @@ from ..module_utils.common.system.users import as_owner
 from ..module_utils.node import config
 from ..module_utils.node.managers.base import manager_of
 from ..module_utils.node.state import snapshot
+from ..module_utils.postgres.instance import Instance
 from ..module_utils.upgrade import catalogs, preflight, stale, steps
-from ..module_utils.upgrade.places import JOURNAL, Places
+from ..module_utils.upgrade.places import JOURNAL
 
 LOCK = Path("/run/pgha-upgrade.lock")
 STATES = [
@@ -116,12 +118,16 @@ def is_paused() -> bool:
 def inspect(given: dict[str, Any]) -> dict[str, Any]:
     """Return the facts of this node."""
     node, state = config.load(), snapshot.read(time.monotonic())
-    if not node.data_directory:
+    if not node.instance.data_directory:
         raise PghaError(f"This cluster runs {node.unit}, and not PostgreSQL.")
-    new = {**given, "version": int(given["version"]), "port": int(given["port"])}
+    if not node.instance.version:
+        raise PghaError(
+            "The settings of this node are those of an earlier release.", next_step="run the deploy playbook"
+        )
+    new = Instance.of(given)
     return {
-        **preflight.running(Path(node.data_directory), Places(**new)),
-        "new": new,
+        **preflight.running(node.instance, new),
+        "new": asdict(new),
         "journal": steps.read_journal(),
         "agent": node.agent,
         "paused": is_paused(),
@@ -147,7 +153,7 @@ def step(node: steps.Node, params: dict[str, Any], paused: Callable[[], bool] = 
         return {"lines": [], "role": node.role, "warnings": node.switch(paused=paused())}
     lines = []
     if state == "finished" and node.role == steps.PRIMARY:
-        lines += as_owner(stale.beside_clients, node.upgrade, node.upgrade.new.login)
+        lines += as_owner(stale.beside_clients, node.upgrade, node.upgrade.new.login())
     if state in ("sampled", "finished") and node.role == steps.PRIMARY:
         lines += as_owner(catalogs.analyze, node.upgrade.new, state == "sampled")
     if state == "finished":

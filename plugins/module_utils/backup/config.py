@@ -16,6 +16,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.settings_file import known_fields
 from ..model.backups import SECOND
+from ..postgres.instance import Instance
 
 CONFIG_DIRECTORY = Path("/etc/pgha/backup")
 STATE_DIRECTORY = Path("/var/lib/pgha-backup")
@@ -26,7 +27,7 @@ class BackupConfig:
     """The content of ``<cluster>.json``. It holds no secret; pgBackRest has its own file.
 
     :ivar stanza: the name of the cluster, or for its second repository that name with a suffix.
-    :ivar data_directory: empty on a repository host.
+    :ivar instance: its directories are empty on a repository host.
     :ivar standbys: the cluster has standbys that a backup can read from.
     :ivar tablespaces: the configured tablespace directories.
     :ivar verify_directory: empty for the parent of the data directory.
@@ -36,13 +37,9 @@ class BackupConfig:
     """
 
     stanza: str
-    data_directory: str = ""
-    bin_directory: str = ""
-    config_directory: str = ""
+    instance: Instance = field(default_factory=Instance)
     wal_directory: str = ""
     tablespaces: list[str] = field(default_factory=list)
-    port: int = 5432
-    socket_directory: str = "/var/run/postgresql"
     standbys: bool = False
     processes: int = 1
     verify_directory: str = ""
@@ -57,17 +54,7 @@ class BackupConfig:
     @property
     def data(self) -> Path:
         """The data directory. Links are resolved, or a swap would move the link."""
-        return Path(self.data_directory).resolve()
-
-    @property
-    def binaries(self) -> Path:
-        """The directory of PostgreSQL's programs."""
-        return Path(self.bin_directory)
-
-    @property
-    def login(self) -> dict[str, Any]:
-        """The superuser's connection to the live PostgreSQL."""
-        return {"host": self.socket_directory, "port": self.port, "user": "postgres"}
+        return self.instance.data.resolve()
 
     @property
     def cluster(self) -> str:
@@ -95,7 +82,9 @@ def stanzas_of(cluster: str, directory: Path = CONFIG_DIRECTORY) -> list[str]:
 
 def config_of(settings: dict[str, Any]) -> BackupConfig:
     """Parse the settings. Unknown keys are ignored, because a newer release may have written them."""
-    return BackupConfig(**known_fields(BackupConfig, settings | settings.get("instance", {})))
+    # Releases up to 0.4.0 wrote the values of the instance among the others.
+    instance = Instance.of(settings.get("instance", settings))
+    return BackupConfig(**{**known_fields(BackupConfig, settings), "instance": instance})
 
 
 def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:
@@ -103,7 +92,7 @@ def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:
     path = directory / f"{cluster}.json"
     try:
         return config_of(json.loads(path.read_text(encoding="utf-8")))
-    except (OSError, ValueError, TypeError) as error:
+    except (OSError, ValueError, TypeError, AttributeError) as error:
         raise PghaError(
             f"Backups of {cluster} are not set up on this host: {error}.",
             next_step="set pgha_backup and run the deploy playbook",

@@ -176,7 +176,7 @@ class Delivery:
         elif not is_primary(self.config.data):
             raise PghaError(f"This node is not the primary any more. {UNTOUCHED}", next_step="run this again")
         else:
-            with Session(**self.config.login) as live:
+            with Session(**self.config.instance.login()) as live:
                 found = live.ask("SELECT 1 FROM pg_database WHERE datname = %s", (self.database,))
             taken, option = f"The database {self.database}" if found else "", "pgha_recover_into"
         if taken:
@@ -186,13 +186,15 @@ class Delivery:
             )
 
     def _environment(self, host: Path | str, port: int, database: str) -> dict[str, str]:
-        version = pgdata.major_version(self.config.binaries) or 0
+        version = pgdata.major_version(self.config.instance.binaries) or 0
         return {**private_instance.environment(host, port, version), "PGDATABASE": database, "LC_ALL": "C"}
 
     def schema_of(self, own: Path, copy: Database, *options: str) -> SchemaDump:
         """Return the definitions of a database of the instance with this socket directory."""
         environment = self._environment(own, private_instance.PORT, copy.name)
-        return SchemaDump(self.config.binaries, environment, copy.codec, f"--encoding={copy.encoding}", *options)
+        return SchemaDump(
+            self.config.instance.binaries, environment, copy.codec, f"--encoding={copy.encoding}", *options
+        )
 
     def _follow(
         self, argv: list[str], environment: Mapping[str, str], watched: Sequence[Path], stdin: IO[bytes] | None = None
@@ -224,7 +226,7 @@ class Delivery:
     def _budget(self, sizes: Sequence[tuple[str, int]]) -> bool:
         """Return whether the live cluster has all of these tablespaces. If not, everything goes to the default one."""
         data = self.config.data
-        with Session(**self.config.login) as live:
+        with Session(**self.config.instance.login()) as live:
             places, ((wal_limit,),) = dict(live.ask(TABLESPACES)), live.ask(WAL_LIMIT)
         complete = all(name in places for name, _size in sizes)
         needed = [(str(Path((complete and places[name]) or data).resolve()), size) for name, size in sizes]
@@ -237,7 +239,7 @@ class Delivery:
         return complete
 
     def _on_live(self, statement: str) -> None:
-        with Session(**self.config.login) as live:
+        with Session(**self.config.instance.login()) as live:
             live.run(statement, seconds=LONG_SECONDS)
 
     @contextlib.contextmanager
@@ -256,9 +258,9 @@ class Delivery:
 
     def _on_draft(self, argv: list[str], stdin: IO[bytes] | None = None, **environment: str) -> tuple[int, list[str]]:
         config = self.config
-        live = {**self._environment(config.socket_directory, config.port, DRAFT), **environment}
+        live = {**self._environment(config.instance.socket_directory, config.instance.port, DRAFT), **environment}
         return self._follow(
-            [str(config.binaries / argv[0]), *argv[1:]], live, disk_space.data_places(config.data), stdin
+            [config.instance.program(argv[0]), *argv[1:]], live, disk_space.data_places(config.data), stdin
         )
 
     def _pipe(
@@ -332,7 +334,7 @@ class Delivery:
         out, into = (os.fsdecode(statement.encode(copy.codec)) for statement in statements)
         client = ["-Xq", "--command", f"SET client_encoding = {copy.encoding}", "--command"]
         status, lines, _warnings = self._pipe(
-            [str(self.config.binaries / "psql"), *client, out], environment, ["psql", *client, into]
+            [self.config.instance.program("psql"), *client, out], environment, ["psql", *client, into]
         )
         if status:
             failed = f"The rows of {copy.shown(table)} could not be loaded. {UNTOUCHED}"
@@ -358,7 +360,7 @@ class Delivery:
             failures, warnings = self._restore(dump, environment, options)
             lines = [f"FAILED: {failure.entry}: {failure.reason}." for failure in failures]
             empty = [failure.oid for failure in failures if failure.entry.startswith("TABLE DATA ")]
-            with Database(self.config.login, DRAFT) as draft:
+            with Database(self.config.instance.login(), DRAFT) as draft:
                 closed = [f"In the new database, {draft.shown(phrase)}." for phrase in isolation.close(draft)]
                 with draft.without_event_triggers():
                     lines += self._try(draft, steps.first).values()
@@ -420,7 +422,7 @@ class Delivery:
         with Database(private_instance.login(own), database) as copy:
             sizes = copy.rows(SIZES)
         dump = [
-            str(self.config.binaries / "pg_dump"),
+            self.config.instance.program("pg_dump"),
             "--format=custom",
             "--no-subscriptions",
             # Only then does it pass on the server's warnings.

@@ -44,7 +44,7 @@ def is_primary(data: Path) -> bool:
 
 
 def _query(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None) -> dict[str, Any]:
-    catalog = tool.catalog(pgdata.major_version(config.binaries))
+    catalog = tool.catalog(pgdata.major_version(config.instance.binaries))
     if not catalog.archive_id:
         raise PghaError(f"It has no stanza {config.stanza} for this version; is its file system mounted?")
     if not catalog.backups:
@@ -93,7 +93,7 @@ def check(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None = Non
     if is_primary(config.data):
         # A full disk or a broken configuration file is another finding.
         with contextlib.suppress(OSError):
-            inherited.save(Path(config.config_directory), config.data)
+            inherited.save(config.instance.config, config.data)
     with file_lock(config.state_file("check.lock")):
         try:
             found: dict[str, Any] = _query(config, tool, other) | {"error": ""}

@@ -50,8 +50,8 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
     :param config: the source's stanza, and this node's directories.
     """
     with locked(config.data) as log, tempfile.TemporaryDirectory(prefix="pgha-") as directory:
-        if pgdata.target(config.data, config.binaries).unfinished:
-            put_backup_in_place(config.data, Path(config.config_directory))
+        if pgdata.target(config.data, config.instance.binaries).unfinished:
+            put_backup_in_place(config.data, config.instance.config)
             return ["The copy of an interrupted run was completed."]
         if not pgdata.is_placeholder(config.data):
             raise PghaError(f"{config.data} is not empty. It was not changed.")
@@ -59,8 +59,8 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
         file = Path(directory, "pgbackrest.conf")
         file.write_text("".join(["[global]\n", *(f"{name}={value}\n" for name, value in own.items())]), "utf-8")
         tool = PgBackRest(config.stanza, settle_seconds=SETTLE_SECONDS, config_file=str(file))
-        tool.require_version(pgdata.major_version(config.binaries))
+        tool.require_version(pgdata.major_version(config.instance.binaries))
         planned = plan(config, tool, target)
         _timeline, lines = recover_beside(config, tool, planned, _prepare, ProgressFile(Path(log.name)))
-        put_backup_in_place(config.data, Path(config.config_directory))
+        put_backup_in_place(config.data, config.instance.config)
     return [*lines, *[f"{planned.backups[0].label} has pages with BAD CHECKSUMS."] * planned.backups[0].damaged]

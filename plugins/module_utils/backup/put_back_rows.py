@@ -133,7 +133,7 @@ class Source:
         if self.file:
             schema, name = load.within
             restore = [
-                config.binaries / "pg_restore",
+                config.instance.binaries / "pg_restore",
                 "--data-only",
                 "--strict-names",
                 f"--schema={schema}",
@@ -148,14 +148,14 @@ class Source:
                 "env",
                 f"PGOPTIONS={options}",
                 f"PGCLIENTENCODING={copy.server_encoding}",
-                str(config.binaries / "psql"),
+                config.instance.program("psql"),
             ]
             words += [
                 "-Xq",
                 "-h",
-                config.socket_directory,
+                config.instance.socket_directory,
                 "-p",
-                str(config.port),
+                str(config.instance.port),
                 "-U",
                 "postgres",
                 uri(self.database),

@@ -108,7 +108,7 @@ class Recovery:
         self._progress: Progress = delivery.progress
         self._tool, self._request, self._delivery = tool, request, delivery
         self._where = f"at {request.target}".replace("at just", "just")
-        with Session(**self._config.login) as live:
+        with Session(**self._config.instance.login()) as live:
             self._live: dict[str, int] = dict(live.ask("SELECT datname, oid FROM pg_database"))
             self._roles = [name for (name,) in live.ask("SELECT rolname FROM pg_roles")]
             self._settings: dict[str, str] = dict(live.ask(SERVER_SETTINGS))
@@ -194,7 +194,7 @@ class Recovery:
         if choice.whole:
             self._progress("comparing the tables with the live ones")
             try:
-                with Database(self._config.login, copy.name) as live:
+                with Database(self._config.instance.login(), copy.name) as live:
                     script = Script(delivery.schema_of(own, copy), copy, live, choice, postponed)
             except PghaError as error:
                 lines.append(copy.stored(f"NO SCRIPT puts the data back into {copy.name}: {one_line(error)}"))

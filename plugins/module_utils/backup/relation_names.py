@@ -62,10 +62,10 @@ Names = dict[str, Named]
 
 def _live(config: BackupConfig) -> Names:
     names: Names = {}
-    with contextlib.suppress(PghaError), Session(**config.login) as session:
+    with contextlib.suppress(PghaError), Session(**config.instance.login()) as session:
         for number, database in session.ask(verification.DATABASES.replace("SELECT", "SELECT oid,")):
             names[str(number)] = Named(database)
-            with contextlib.suppress(PghaError), Session(**config.login, dbname=database) as inner:
+            with contextlib.suppress(PghaError), Session(**config.instance.login(), dbname=database) as inner:
                 names |= {f"{number}:{oid}": Named(name) for oid, name in inner.ask(SCHEMAS)}
                 rows = inner.ask(RELATIONS, seconds=QUERY_SECONDS)
                 relations = [(file, Named(*row)._replace(live=True)) for file, *row in rows]
@@ -95,7 +95,7 @@ def known(config: BackupConfig) -> Names:
 
 def offsets(config: BackupConfig) -> dict[str, int]:
     """Return the layout of pg_class; empty if PostgreSQL does not run."""
-    with contextlib.suppress(PghaError), Session(**config.login) as session:
+    with contextlib.suppress(PghaError), Session(**config.instance.login()) as session:
         return dict(session.ask(OFFSETS))
     return {}
 

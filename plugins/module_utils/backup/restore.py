@@ -58,14 +58,14 @@ def _record(config: BackupConfig, **changes: Any) -> None:
 
 def _is_live(config: BackupConfig, tool: PgBackRest) -> bool:
     """Return whether this node is the primary of the database in the repository."""
-    control = pgdata.control(config.data, config.binaries) if is_primary(config.data) else None
+    control = pgdata.control(config.data, config.instance.binaries) if is_primary(config.data) else None
     return control is not None and control.system_identifier == tool.catalog().system_identifier
 
 
 def archive_now(config: BackupConfig, tool: PgBackRest) -> list[str]:
     """Have the primary archive its current WAL, after a commit: recovery ends at a time only if it sees a later one."""
     try:
-        with Session(options="-c synchronous_commit=local", **config.login) as session:
+        with Session(options="-c synchronous_commit=local", **config.instance.login()) as session:
             session.ask("SELECT pg_logical_emit_message(true, 'pgha', 'restore')")
             ((segment,),) = session.ask("SELECT pg_walfile_name(pg_switch_wal())")
         # Not `pgbackrest check`, which fails while any node is down.
@@ -123,7 +123,9 @@ def _search_earlier(scratch: Scratch, planned: RestorePlan) -> None:
     """Only a restore point has more than one candidate."""
     tool = scratch.tool
     for later, backup in itertools.pairwise(planned.backups):
-        history = Archive(tool, tool.catalog(pgdata.major_version(scratch.config.binaries))).history(planned.timeline)
+        history = Archive(tool, tool.catalog(pgdata.major_version(scratch.config.instance.binaries))).history(
+            planned.timeline
+        )
         if planned.target.value in restore_points.between(
             tool, scratch.place, history, (backup, later), scratch.progress
         ):
@@ -206,7 +208,7 @@ def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Pr
 
 def _refuse_overtaken(config: BackupConfig, journal: dict[str, Any]) -> None:
     """Two timelines with one number could not be told apart, in the archive or by a standby."""
-    control = pgdata.control(config.data, config.binaries)
+    control = pgdata.control(config.data, config.instance.binaries)
     same = control is not None and control.system_identifier == journal["system_identifier"]
     overtaken = same and control is not None and control.reached_timeline >= journal["timeline"]
     if overtaken or not pgdata.beside(config.data, "checked").exists():
@@ -230,9 +232,9 @@ def advance(config: BackupConfig, phase: str) -> list[str]:
     if phase == SWAPPED:
         with locked(config.data):
             # New servers hold an empty cluster. The others keep the settings that they have now.
-            control = pgdata.control(config.data, config.binaries)
+            control = pgdata.control(config.data, config.instance.binaries)
             if control is None or control.system_identifier != journal["system_identifier"]:
-                old = put_backup_in_place(config.data, Path(config.config_directory))
+                old = put_backup_in_place(config.data, config.instance.config)
             else:
                 old = put_in_place(config.data)
             if old:

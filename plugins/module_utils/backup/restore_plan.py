@@ -58,7 +58,7 @@ def plan(config: BackupConfig, tool: PgBackRest, target: Target) -> RestorePlan:
 
     :raises PghaError: the target cannot be reached.
     """
-    catalog = tool.catalog(pgdata.major_version(config.binaries))
+    catalog = tool.catalog(pgdata.major_version(config.instance.binaries))
     archive = Archive(tool, catalog) if catalog.backups else None
     history = archive.history(target.timeline) if archive else History(1)
     backups = candidates(target, catalog.backups, history, time.time())

@@ -179,12 +179,12 @@ class Scratch:
         :raises NotReachedError: recovery did not find its target.
         """
         recovery = {"restore_command": self._restore_command(), "recovery_target_timeline": str(timeline)}
-        if (pgdata.major_version(self.config.binaries) or 0) >= 17:
+        if (pgdata.major_version(self.config.instance.binaries) or 0) >= 17:
             # A login trigger could reject the sessions on the copy.
             recovery["event_triggers"] = "off"
-        with private_instance.directory(Path(self.config.config_directory)) as own:
+        with private_instance.directory(self.config.instance.config) as own:
             options = private_instance.options(own, {**SETTINGS, **recovery, **settings}, self.place)
-            argv = ["setpriv", "--pdeathsig", "QUIT", *self._sandbox, str(self.config.binaries / "postgres")]
+            argv = ["setpriv", "--pdeathsig", "QUIT", *self._sandbox, self.config.instance.program("postgres")]
             with (own / "log").open("wb") as log:
                 process = subprocess.Popen(
                     [*argv, "-D", str(self.place), *options], stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/"

@@ -11,7 +11,6 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Sequence
-from pathlib import Path
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
@@ -34,11 +33,11 @@ def ensure_stanza(config: BackupConfig, tool: PgBackRest, *, upgrade: bool, chec
     :param upgrade: the database is a new major version of the one in the repository.
     :raises PghaError: the repository belongs to another database.
     """
-    catalog, control = tool.catalog(), pgdata.control(config.data, config.binaries)
+    catalog, control = tool.catalog(), pgdata.control(config.data, config.instance.binaries)
     if control is None:
         raise PghaError(f"The control data in {config.data} cannot be read.")
     if not check_mode:
-        inherited.save(Path(config.config_directory), config.data)
+        inherited.save(config.instance.config, config.data)
     if catalog.system_identifier == control.system_identifier:
         return False
     if catalog.archive_id and not upgrade:

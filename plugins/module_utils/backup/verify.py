@@ -53,8 +53,8 @@ def _disarm(socket_directory: Path) -> None:
 
 
 def _amcheck(config: BackupConfig, socket_directory: Path) -> None:
-    argv = [str(config.binaries / "pg_amcheck"), "--all", "--install-missing", f"--jobs={config.processes}"]
-    version = pgdata.major_version(config.binaries) or 0
+    argv = [config.instance.program("pg_amcheck"), "--all", "--install-missing", f"--jobs={config.processes}"]
+    version = pgdata.major_version(config.instance.binaries) or 0
     environment = private_instance.environment(socket_directory, private_instance.PORT, version)
     done = run(argv, timeout=CHECK_SECONDS, env=environment)
     if done.rc != 0:

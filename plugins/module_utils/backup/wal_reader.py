@@ -83,7 +83,7 @@ class WalReader:
     ) -> None:
         self._options = ["--no-archive-async", *[f"--pg1-path={data}"] * bool(data)]
         self._config, self._tool, self._place, self._progress = config, tool, place / "wal", progress
-        catalog = tool.catalog(pgdata.major_version(config.binaries))
+        catalog = tool.catalog(pgdata.major_version(config.instance.binaries))
         if not catalog.backups:
             raise PghaError("The repository has no backup of this database.", next_step="run backup.yml")
         archive, self._size = Archive(tool, catalog), catalog.backups[-1].segment_bytes
@@ -115,7 +115,7 @@ class WalReader:
         return b"".join(pages)
 
     def _dump(self, run: Sequence[int], pattern: str) -> Iterator[Record]:
-        argv = [str(self._config.binaries / "pg_waldump"), f"--path={self._place}"]
+        argv = [self._config.instance.program("pg_waldump"), f"--path={self._place}"]
         argv += [self._file(run[0]).name, self._file(run[-1]).name]
         environment = {**os.environ, "LC_ALL": "C", "TZ": "UTC"}
         with (

@@ -91,11 +91,11 @@ def _run(
     options: argparse.Namespace, config: backup_config.BackupConfig, tool: PgBackRest, progress: Progress
 ) -> list[str]:
     if options.verb == "backup":
-        if options.scheduled and config.data_directory and not health.is_primary(config.data):
+        if options.scheduled and config.instance.data_directory and not health.is_primary(config.data):
             return ["The primary takes the backup."]
         with job_state.recording(config, progress) as advance:
             return take.take(config, tool, options.type, advance)
-    if not config.data_directory:
+    if not config.instance.data_directory:
         raise PghaError(f"Run 'pgha-backup {config.stanza} {options.verb}' on a database node.")
     if options.verb == "verify":
         if options.scheduled and not verifies(snapshot.read(time.monotonic()), standbys=config.standbys):

@@ -143,7 +143,7 @@ def of_node(config: NodeConfig, primary: str, archive: WalArchive) -> CatchUp:
     if config.patroni:
         login["host"] = config.peers[primary]
     data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
-    return CatchUp(data, binaries, config.login(gateway.SUPERUSER), login, given["slot"], archive)
+    return CatchUp(data, binaries, config.instance.login(), login, given["slot"], archive)
 
 
 def main(_arguments: Sequence[str]) -> int:

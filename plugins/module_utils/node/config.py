@@ -12,7 +12,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..common.settings_file import load_settings
+from ..common.settings_file import known_fields, read_settings
+from ..migrations import instance_files
+from ..postgres.instance import Instance
 
 PATH = Path("/etc/pgha/node.json")
 RUN_DIRECTORY = Path("/run/pgha-node")
@@ -31,6 +33,7 @@ class NodeConfig:
     :ivar streaming: the data is replicated by PostgreSQL, and not on a disk that moves.
     :ivar tolerance: the failure tolerance in seconds. An answer that is this much overdue makes the state stale.
     :ivar unit: the systemd service that runs instead of PostgreSQL; empty if there is none.
+    :ivar instance: PostgreSQL; its directories are empty if that service runs instead.
     :ivar rejoin: the value of ``pgha_rejoin``.
     :ivar standby: the arguments of the module pg_standby for this node.
     :ivar allowed: the addresses and networks that the health service answers.
@@ -50,9 +53,7 @@ class NodeConfig:
     streaming: bool = True
     tolerance: float = 5.0
     unit: str = ""
-    data_directory: str = ""
-    port: int = 5432
-    socket_directory: str = "/var/run/postgresql"
+    instance: Instance = field(default_factory=Instance)
     rejoin: str = "manual"
     standby: dict[str, object] = field(default_factory=dict)
     health_port: int = 0
@@ -62,31 +63,8 @@ class NodeConfig:
     failover_slots: bool = False
     patroni: bool = False
     peers: dict[str, str] = field(default_factory=dict)
-    config_directory: str = ""
     proxies: list[dict[str, Any]] = field(default_factory=list)
     packages: list[str] = field(default_factory=list)
-    password_file: str = "/var/lib/postgresql/.pgpass"
-
-    @property
-    def instance(self) -> str:
-        """Debian's name of the PostgreSQL cluster, such as ``15-main``."""
-        return "-".join(Path(self.config_directory).parts[-2:])
-
-    @property
-    def postgresql_unit(self) -> str:
-        """The unit that pgha-agent starts."""
-        return f"postgresql@{self.instance}.service"
-
-    @property
-    def binaries(self) -> Path:
-        """The directory of PostgreSQL's programs."""
-        version = Path(self.config_directory).parent.name
-        return Path(str(self.standby.get("bin_directory") or f"/usr/lib/postgresql/{version}/bin"))
-
-    @property
-    def log_file(self) -> Path:
-        """The server log, except with Patroni or the logging collector."""
-        return Path(f"/var/log/postgresql/postgresql-{self.instance}.log")
 
     @property
     def membership_unit(self) -> str:
@@ -104,11 +82,6 @@ class NodeConfig:
         return Path(f"/var/lib/pgha-deploy-{self.cluster}.json")
 
     @property
-    def resource_directory(self) -> Path:
-        """Where the resource agent keeps PGSQL.lock and the replication settings."""
-        return Path("/var/lib/pgha")
-
-    @property
     def service_directories(self) -> list[Path]:
         """Where we and the cluster manager write, apart from the data. Not all of them exist."""
         names = ("pgha", "pgha-node", "pgha-site", "pgha-backup", f"pgha-etcd-{self.cluster}", "pgha-zookeeper")
@@ -116,11 +89,11 @@ class NodeConfig:
         logs = [Path("/var/log", name) for name in ("postgresql", "pacemaker")]
         return [self.manager_directory, *state, *logs]
 
-    def login(self, user: str) -> dict[str, Any]:
-        """Return libpq's parameters for the local PostgreSQL."""
-        return {"host": self.socket_directory, "port": self.port, "user": user}
-
 
 def load(path: Path = PATH) -> NodeConfig:
     """Read the configuration."""
-    return load_settings(NodeConfig, path)
+
+    def build(data: dict[str, Any]) -> NodeConfig:
+        return NodeConfig(**{**known_fields(NodeConfig, data), "instance": Instance.of(instance_files.of_node(data))})
+
+    return read_settings(path, build)

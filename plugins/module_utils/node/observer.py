@@ -150,7 +150,7 @@ class Observer:
         self._fencings: deque[tuple[str, str, str]] = deque()
         self._unsent: deque[dict[str, Any]] = deque(maxlen=events.KEPT)
         self._unrecorded: deque[dict[str, Any]] = deque(maxlen=events.KEPT)
-        self._service_files = DirectoryWatch([UNITS if config.unit else Path(config.data_directory)])
+        self._service_files = DirectoryWatch([UNITS if config.unit else config.instance.data])
         self._manager_files = DirectoryWatch([self._spool, *manager.directories])
         self._subscriber = Subscriber(config, run_directory, self._wake_service)
         self.loop = Loop()
@@ -220,7 +220,7 @@ class Observer:
         name, stopping = self._config.name, probe.processes.status() == "stopping"
         # Only a smart shutdown lets a session answer twice. It admits no client, and our own sessions never end.
         if stopping and self._stopping and not self._view.paused:
-            shut_down(Path(self._config.data_directory))
+            shut_down(self._config.instance.data)
             text = f"PostgreSQL on {name} has had a SIGTERM, and refused new connections: completing its shutdown"
             yield events.Event(events.Kind.SHUTDOWN_COMPLETED, name, text)
         self._stopping = stopping
@@ -286,7 +286,7 @@ class Observer:
         calm = state.role == STANDBY and state.service.streaming and not (view.paused or view.switchover)
         if stuck and calm and config.mode != "strict" and self._clock() - self._restarted_at > RESTART_SECONDS:
             self._restarted_at = self._clock()
-            shut_down(Path(config.data_directory))
+            shut_down(config.instance.data)
             yield f"restarting the standby {state.name}: its WAL needs higher limits than it runs with"
 
     def _start(self, unit: str) -> None:

@@ -20,7 +20,6 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from ..common.deploy.placement import with_block
 from ..common.errors import PghaError
@@ -31,7 +30,8 @@ from ..common.wait import wait_until
 from ..model.backups import SECOND
 from ..postgres import pgdata
 from ..postgres.config import plain
-from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.gateway import Session
+from ..postgres.instance import PASSWORD_FILE, Instance
 from ..postgres.model import State
 from ..runtime import site_state
 
@@ -66,17 +66,6 @@ _STANDBY = (State.STANDBY, State.STANDBY_STOPPED)
 
 
 @dataclass(frozen=True)
-class Instance:
-    """The PostgreSQL of a node."""
-
-    unit: str
-    data: Path
-    binaries: Path
-    config: Path
-    port: int
-
-
-@dataclass(frozen=True)
 class Duties:
     """What a host has done for the cluster, and what it goes on doing.
 
@@ -88,7 +77,7 @@ class Duties:
     node: bool = False
     zookeeper: bool = False
     config: str = ""
-    password_file: str = "/var/lib/postgresql/.pgpass"
+    password_file: str = PASSWORD_FILE
     stays_primary: bool = False
     reads_backups: bool = False
 
@@ -135,7 +124,7 @@ class Removal:
         if pgdata.postmaster_pid(instance.data) is not None:
             # In maintenance mode, no cluster manager stops it.
             stop = ("stop", "-D", str(instance.data), "--mode=fast", f"--timeout={STOP_SECONDS:.0f}")
-            self._run("runuser", "-u", SUPERUSER, "--", str(instance.binaries / "pg_ctl"), *stop)
+            self._run("runuser", "-u", instance.owner, "--", instance.program("pg_ctl"), *stop)
         wait_until(lambda: not pgdata.in_use(instance.data), time.monotonic() + 60, "PostgreSQL has stopped")
 
     def stop_standby(self, instance: Instance) -> None:
@@ -172,8 +161,7 @@ class Removal:
         self.done += [f"dropped the replication slot {name}" for name, _void in dropped]
 
     def _ask(self, instance: Instance, statement: str, *values: object) -> list[tuple[object, ...]]:
-        login: dict[str, Any] = {"host": "/var/run/postgresql", "port": instance.port, "user": SUPERUSER}
-        with Session(owner=SUPERUSER, **login) as session:
+        with Session(**instance.owner_login()) as session:
             return list(session.ask(statement, values, seconds=STOP_SECONDS))
 
     def _accepts_writes(self, instance: Instance) -> bool:

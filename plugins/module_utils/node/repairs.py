@@ -56,7 +56,7 @@ def _remove_overrides(data: Path) -> list[str]:
 
 def repair(config: NodeConfig, state: Snapshot, agent_settings: Path = AGENT_SETTINGS) -> Iterator[str]:
     """Describe each repair. pgha-agent sets ``synchronous_standby_names`` again by itself."""
-    view, data = state.manager, Path(config.data_directory)
+    view, data = state.manager, config.instance.data
     if not (config.streaming and state.role and view.primary) or view.paused or view.switchover:
         return
     if config.agent:

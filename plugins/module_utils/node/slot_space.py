@@ -36,7 +36,7 @@ def make_room(session: SqlSession, row: Row, config: NodeConfig) -> Iterator[str
     ours = [name for name in row.slots if name.startswith(SLOT_PREFIX) or name in named]
     if len(ours) <= sum(sender.sync_state in ("sync", "quorum") for sender in row.senders.values()):
         return
-    free = shutil.disk_usage(Path(config.data_directory, "pg_wal")).free
+    free = shutil.disk_usage(Path(config.instance.data_directory, "pg_wal")).free
     for name, pid, retained in session.ask(RETAINED, (ours,)):
         if retained <= max(free, LEAST_BYTES) or (pid and free > LAST_BYTES):
             continue

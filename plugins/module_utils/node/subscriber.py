@@ -42,7 +42,7 @@ class Subscriber:
     def __init__(self, config: NodeConfig, run_directory: Path, wake: Callable[[], None]) -> None:
         self._name, self._mark, self._wake = config.name, run_directory / SUBSCRIBES.name, wake
         self._needed = config.streaming and config.mode != "async" and not config.unit
-        self._processes = Processes(Path(config.data_directory))
+        self._processes = Processes(config.instance.data)
         self._postmaster: int | None = None
         self._known: set[str] = set()
         self._streamed = self.due = False

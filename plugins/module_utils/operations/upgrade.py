@@ -13,8 +13,9 @@ from dataclasses import dataclass, field
 
 from ..common.errors import PghaError
 from ..model.replication import SLOT_PREFIX
+from ..postgres.instance import Instance
 from ..upgrade.facts import NodeFacts
-from ..upgrade.places import Places, Upgrade
+from ..upgrade.places import Upgrade
 from ..upgrade.steps import PASSIVE, PRIMARY, STANDBY, SWITCHED, Node
 
 Nodes = Mapping[str, NodeFacts]
@@ -62,13 +63,13 @@ def _interrupted(nodes: Nodes) -> UpgradePlan:
     return UpgradePlan("roll_back", ["The interrupted upgrade is rolled back."], orders)
 
 
-def _reset_subscriptions(primary: NodeFacts, old: Places) -> str:
+def _reset_subscriptions(primary: NodeFacts, old: Instance) -> str:
     """Return the subscriptions that lose their list of tables and their position."""
     return ", ".join(primary.subscriptions) if old.version < KEEPS_SUBSCRIPTIONS else ""
 
 
 def _obstacles(
-    nodes: Nodes, primary: str, old: Places, *, streaming: bool, accepted: Collection[str]
+    nodes: Nodes, primary: str, old: Instance, *, streaming: bool, accepted: Collection[str]
 ) -> Iterator[PghaError]:
     own = nodes[primary]
     if own.new.version < max(old.version, OLDEST_TARGET):

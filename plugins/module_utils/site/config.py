@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,7 @@ from ..common.files import file_lock
 from ..common.settings_file import known_fields, read_settings
 from ..model.site import site_slot
 from ..node.config import NodeConfig
-from ..postgres.gateway import SUPERUSER
+from ..postgres.instance import Instance
 from ..runtime import site_state
 from ..runtime.site_state import SiteState
 
@@ -59,40 +59,26 @@ class SiteConfig:
 
     :ivar nodes: all nodes of this cluster.
     :ivar manager: ``agent``, ``pacemaker`` or ``patroni``.
-    :ivar unit: the unit under which pgha-agent runs PostgreSQL.
     :ivar rewinds: a node that is ahead of the source's new primary rewinds itself.
-    :ivar owner: the operating system user of PostgreSQL.
     """
 
     cluster: str
     name: str
     nodes: list[str]
     peer: Peer
-    data_directory: str
-    bin_directory: str
-    config_directory: str
+    instance: Instance
     manager: str = "agent"
-    unit: str = ""
-    port: int = 5432
-    socket_directory: str = "/var/run/postgresql"
     wal_directory: str = ""
     tablespaces: list[str] = field(default_factory=list)
-    log_file: str = ""
     apply_delay_seconds: int = 0
     rewinds: bool = True
     max_rate: int = 0
-    owner: str = SUPERUSER
     state_directory: str = str(site_state.DIRECTORY)
 
     @property
     def data(self) -> Path:
         """The data directory. Links are resolved, or a swap would move the link."""
-        return Path(self.data_directory).resolve()
-
-    @property
-    def binaries(self) -> Path:
-        """The directory of PostgreSQL's programs."""
-        return Path(self.bin_directory)
+        return self.instance.data.resolve()
 
     @property
     def number(self) -> int:
@@ -105,15 +91,11 @@ class SiteConfig:
         return site_slot(self.cluster, self.number)
 
     @property
-    def local(self) -> dict[str, Any]:
-        """libpq's parameters for this node's PostgreSQL."""
-        return {"host": self.socket_directory, "port": self.port, "user": SUPERUSER}
-
-    @property
     def node(self) -> NodeConfig:
         """What selects and locates the cluster manager."""
         agent, patroni = self.manager == "agent", self.manager == "patroni"
-        return NodeConfig(self.cluster, self.name, "", agent=agent, patroni=patroni, data_directory=str(self.data))
+        instance = replace(self.instance, data_directory=str(self.data))
+        return NodeConfig(self.cluster, self.name, "", agent=agent, patroni=patroni, instance=instance)
 
     def file(self, name: str) -> Path:
         """Return the path of a state file."""
@@ -142,6 +124,9 @@ def load(path: Path = PATH) -> SiteConfig:
     """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
 
     def build(data: dict[str, Any]) -> SiteConfig:
-        return SiteConfig(**{**known_fields(SiteConfig, data), "peer": Peer(**known_fields(Peer, data["peer"]))})
+        peer = Peer(**known_fields(Peer, data["peer"]))
+        # Releases up to 0.4.0 wrote the values of the instance among the others.
+        instance = Instance.of(data.get("instance", data))
+        return SiteConfig(**{**known_fields(SiteConfig, data), "peer": peer, "instance": instance})
 
     return read_settings(path, build, "set pgha_standby_of, and run the deploy playbook")

@@ -70,7 +70,7 @@ def source_of(config: SiteConfig) -> Answer:
 
 def _inherit(config: SiteConfig, source: compatibility.Traits, text: str) -> compatibility.Traits:
     """Take over the source's settings if PostgreSQL starts with them here, and return what this node then offers."""
-    path, before = Path(config.config_directory, inherited.FILE), inherited.read(Path(config.config_directory))
+    path, before = Path(config.instance.config_directory, inherited.FILE), inherited.read(config.instance.config)
     write_atomically(path, text, 0o644)
     try:
         return traits.of_node(config, source)
@@ -94,7 +94,9 @@ def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bo
     own = traits.of_node(config, source)
     found = list(compatibility.problems(source, own, accept_collations=accept))
     found += [
-        f"the database {name} cannot be read on the copy: see {config.log_file}" for name in source.unread if copied
+        f"the database {name} cannot be read on the copy: see {config.instance.log_file}"
+        for name in source.unread
+        if copied
     ]
     if is_configured(config.cluster) and source.stanza == config.cluster:
         found.append(f"it archives into the stanza {source.stanza}, as this cluster would: change pgha_cluster_name")
@@ -103,9 +105,7 @@ def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bo
             f"This node cannot run the data of {config.peer.name}:\n" + "\n".join(f"  - {one}" for one in found),
             next_step="correct this, and run the playbook again" if copied else NOT_COPIED,
         )
-    if text := inherited.text_of(
-        {name: source.settings[name] for name in source.configured}, Path(config.config_directory)
-    ):
+    if text := inherited.text_of({name: source.settings[name] for name in source.configured}, config.instance.config):
         own = _inherit(config, source, text)
     return list(compatibility.warnings(source, own)), not source.unread
 
@@ -115,8 +115,8 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
     os.environ["PGPASSFILE"] = peer.passfile
     given = {name: option.get("default") for name, option in standby.ARGUMENTS.items()} | peer.login(host)
     given |= {
-        "data_directory": config.data_directory,
-        "bin_directory": config.bin_directory,
+        "data_directory": config.instance.data_directory,
+        "bin_directory": config.instance.bin_directory,
         "wal_directory": config.wal_directory or None,
         "config_file": str(config.file("postgresql.conf")),
         "catalog_user": peer.catalog_user or peer.user,
@@ -134,7 +134,7 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
 
 def _shut_down_cleanly(config: SiteConfig, server: Standby) -> None:
     """pg_rewind does not take a standby that has lost its power, and only a start as a standby repairs that."""
-    control = pgdata.control(config.data, config.binaries)
+    control = pgdata.control(config.data, config.instance.binaries)
     usable = not (config.data / "backup_label").exists() and not pgdata.half_rewound(config.data)
     if control and control.state is State.STANDBY and usable:
         server.start()
@@ -250,7 +250,7 @@ def copy(
     with config.locked():
         if peer.kind != CLUSTER:
             # It may set the source's archive_command, or whatever else only works there.
-            with acting_as(config.owner):
+            with acting_as(config.instance.owner):
                 auto_conf.replace(config.data, "")
         config.store(replace(state, phase=Phase.FOLLOWING, superseded=False))
     if undone:
@@ -268,7 +268,7 @@ def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool, 
     if new:
         _wait_until_it_follows(config, server)
     if config.state().unchecked:
-        warnings = as_owner(_compare, config, config.local, accept_collations, True)[0]
+        warnings = as_owner(_compare, config, config.instance.login(), accept_collations, True)[0]
         if config.peer.kind == REPOSITORY:
             warnings.append("The source's settings were not compared with pgha_postgresql_settings. Do that yourself.")
         with config.locked() as state:

@@ -84,7 +84,9 @@ class Site:
 
     def _own_identifier(self, local: Local | None) -> str:
         """Empty while it cannot be read, which matches no server."""
-        control = None if local or self._identifier else pgdata.control(self._config.data, self._config.binaries)
+        control = (
+            None if local or self._identifier else pgdata.control(self._config.data, self._config.instance.binaries)
+        )
         found = local or control
         self._identifier = found.system_identifier if found else self._identifier
         return self._identifier

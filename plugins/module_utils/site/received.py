@@ -36,7 +36,7 @@ class Commit(NamedTuple):
 
 def control(config: SiteConfig) -> Control:
     """Read the control data."""
-    if (found := pgdata.control(config.data, config.binaries)) is None:
+    if (found := pgdata.control(config.data, config.instance.binaries)) is None:
         raise PghaError(f"The control data of {config.name} cannot be read.", next_step="run rebuild_standby.yml")
     return found
 
@@ -44,7 +44,7 @@ def control(config: SiteConfig) -> Control:
 def measure(config: SiteConfig, *, search: bool = False) -> Extent | Unknown:
     """Read the end of the WAL from the files, so that what is not replayed yet counts too."""
     try:
-        found = wal_extent.read(config.data, config.binaries, control(config), search=search)
+        found = wal_extent.read(config.data, config.instance.binaries, control(config), search=search)
     except PghaError:
         found = None
     return found or Unknown(f"the end of the WAL of {config.name} cannot be read")
@@ -59,7 +59,9 @@ def extent(config: SiteConfig, *, search: bool = False) -> Extent:
 
 def dump(config: SiteConfig, timeline: int, start: Lsn, end: Lsn, *options: str, seconds: float = READ_SECONDS) -> str:
     """Return the output of pg_waldump, which exits with an error at the end of the WAL."""
-    argv = waldump(config.binaries, config.data, timeline, start, end, segment_bytes=control(config).segment_bytes)
+    argv = waldump(
+        config.instance.binaries, config.data, timeline, start, end, segment_bytes=control(config).segment_bytes
+    )
     return run([*argv, *options], timeout=seconds, env={"TZ": "UTC"}).stdout
 
 

@@ -76,7 +76,7 @@ class Receiver:
         wal, size = received.extent(config), received.control(config).segment_bytes
         last = last_written(directory.parent, wal.history, wal.end, size)
         segment = directory.parent / segment_name(last.timeline, last.lsn, size)
-        with acting_as(config.owner):
+        with acting_as(config.instance.owner):
             directory.mkdir(mode=0o700)
             partial = directory / f"{segment.name}.partial"
             if is_written(segment, size):
@@ -84,12 +84,12 @@ class Receiver:
             else:
                 partial.touch(0o600)
         login = {**login, **KEEPALIVE, "options": f"{options(pinned())} {login['options']}"}
-        argv = [str(config.binaries / "pg_receivewal"), "--directory=.", f"--dbname={connection_string(login)}"]
+        argv = [config.instance.program("pg_receivewal"), "--directory=.", f"--dbname={connection_string(login)}"]
         argv += ["--no-loop", "--no-password", "--synchronous", "--status-interval=3", *[f"--slot={slot}"] * bool(slot)]
-        owner = pwd.getpwnam(config.owner)
+        owner = pwd.getpwnam(config.instance.owner)
         user: dict[str, Any] = {"user": owner.pw_uid, "group": owner.pw_gid, "extra_groups": []}
         # PostgreSQL's user can replace the file with a link.
-        with os.fdopen(os.open(config.log_file, os.O_WRONLY | os.O_APPEND | os.O_NOFOLLOW), "ab") as log:
+        with os.fdopen(os.open(config.instance.log_file, os.O_WRONLY | os.O_APPEND | os.O_NOFOLLOW), "ab") as log:
             self._child = subprocess.Popen(argv, cwd=directory, stdout=log, stderr=log, env={}, **user)
         try:
             self._record.write_text(f"{self._child.pid} {time.monotonic()} {login['host']}", encoding="utf-8")
@@ -103,7 +103,7 @@ class Receiver:
         for file in (file for file in files if file.suffix != ".tmp"):
             place, partial = file.parents[1] / file.name.removesuffix(".partial"), file.suffix == ".partial"
             # pg_receivewal renames a segment when it is complete.
-            with contextlib.suppress(FileNotFoundError), acting_as(self._config.owner):
+            with contextlib.suppress(FileNotFoundError), acting_as(self._config.instance.owner):
                 size = file.stat().st_size
                 if not (place.exists() and place.samefile(file)):
                     if partial and (is_written(place, size) or not is_written(file, size)):
@@ -123,5 +123,5 @@ class Receiver:
             wait_until(lambda: not self.runs(), time.monotonic() + 60, "pg_receivewal has ended", 0.01)
         if self._directory.exists():
             self.publish()
-            with acting_as(self._config.owner):
+            with acting_as(self._config.instance.owner):
                 shutil.rmtree(self._directory)

@@ -76,7 +76,7 @@ class Rehearsal:
         point = history.switch_point(state.timeline) if history else None
         if point is None or point.lsn.value < state.end:
             raise PghaError(f"Recovery has ended at {point}, before the end of the WAL that had arrived.")
-        login = {**writable_copy.login(config), "owner": config.owner}
+        login = {**writable_copy.login(config), "owner": config.instance.owner}
         names = [name for (name,) in gateway.ask(login, DATABASES)]
         for name in names:
             with gateway.Session(**login, dbname=name) as session:
@@ -111,7 +111,7 @@ class Rehearsal:
         record = self._stored() if held else self._take_over(Takeover(config.name, lag_bytes, lag_seconds))
         if hold and not record.problem:
             writable_copy.start(config, self.standby, config.state())
-            return replace(record, socket=f"{config.socket_directory}/.s.PGSQL.{private_instance.PORT}")
+            return replace(record, socket=f"{config.instance.socket_directory}/.s.PGSQL.{private_instance.PORT}")
         began, accept = time.monotonic(), "collation_mismatch" in self.accept
         config.file("progress").unlink(missing_ok=True)
         done = copy.copy(config, self.standby, force=self.clone, accept_collations=accept)

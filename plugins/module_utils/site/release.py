@@ -49,7 +49,7 @@ def release(config: SiteConfig, state: SiteState, standby: Standby, manager: Man
         return not pgdata.in_use(config.data)
 
     wait_until(stopped, time.monotonic() + STOP_SECONDS, "the cluster manager has stopped PostgreSQL", 0.02)
-    manager.stopped(config.unit)
+    manager.stopped(config.instance.unit)
     if state.superseded:
         return SiteState(Phase.SUPERSEDED, state.term)
     extent = received.extent(config)

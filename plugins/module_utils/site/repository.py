@@ -41,12 +41,12 @@ class Repository(PgBackRest):
 
     def _as_owner(self, argv: Sequence[str], *, timeout: float, **_more: Any) -> Completed:
         """Root may be denied a mounted repository, and must leave no file that postgres cannot write."""
-        switch = ["runuser", "-u", self._config.owner, "--"] * (os.geteuid() == 0)
+        switch = ["runuser", "-u", self._config.instance.owner, "--"] * (os.geteuid() == 0)
         return run([*switch, *argv], timeout=timeout)
 
     def current(self) -> Catalog:
         """Return the backups, which must be of this node's major version."""
-        return self.require_version(pgdata.major_version(self._config.binaries))
+        return self.require_version(pgdata.major_version(self._config.instance.binaries))
 
     def end(self, replayed: int) -> int:
         """Return the start of the last archived segment, which a standby is past once it has replayed all."""
@@ -68,8 +68,7 @@ class Repository(PgBackRest):
     def _latest(self) -> tuple[BackupConfig, BackupSet, int]:
         """Return this node's directories, the latest backup, and the timeline to recover along."""
         config = self._config
-        places = config.data_directory, config.bin_directory, config.config_directory, config.wal_directory
-        own = BackupConfig(self.stanza, *places, tablespaces=config.tablespaces)
+        own = BackupConfig(self.stanza, config.instance, config.wal_directory, config.tablespaces)
         planned = plan(own, self, Target())
         backup = planned.backups[0]
         if backup.damaged:
@@ -108,12 +107,12 @@ class Repository(PgBackRest):
         """Put the latest backup in place of the data directory, which is moved aside (S4); return what was done."""
         data, catalog = self._config.data, self.current()
         with locked(data) as log:
-            target = pgdata.target(data, self._config.binaries)
+            target = pgdata.target(data, self._config.instance.binaries)
             if target.control and target.control.system_identifier != catalog.system_identifier:
                 raise PghaError(
                     f"{data} holds another database than the stanza {self.stanza}.", next_step="move it aside"
                 )
             origin = {"stamp": utc_stamp(), "source": self.stanza, "system_identifier": catalog.system_identifier}
             label = "the backup of an interrupted run" if target.unfinished else self._restore(origin, log)
-            put_backup_in_place(data, Path(self._config.config_directory))
+            put_backup_in_place(data, self._config.instance.config)
         return f"restored {label}"

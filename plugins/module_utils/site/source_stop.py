@@ -47,7 +47,7 @@ def port_of(config: SiteConfig, answer: Answer) -> Port:
         return Port.OPEN
     peer = config.peer
     place = connection_string({"host": answer.host, "port": peer.port, "user": peer.user, "dbname": "postgres"})
-    argv = [str(config.binaries / "pg_isready"), f"--dbname={place}", f"--timeout={PATIENCE_SECONDS:.0f}"]
+    argv = [config.instance.program("pg_isready"), f"--dbname={place}", f"--timeout={PATIENCE_SECONDS:.0f}"]
     if found := {0: Port.OPEN, 1: Port.IN_TRANSITION}.get(run(argv, timeout=60).rc):
         return found
     replies = {postgres_ping.Answer.POSTGRES: Port.OPEN, postgres_ping.Answer.REFUSED: Port.CLOSED}

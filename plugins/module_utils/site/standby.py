@@ -14,7 +14,7 @@ from __future__ import annotations
 import contextlib
 import shlex
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -32,7 +32,6 @@ from ..postgres.config import auto_conf, private_instance
 from ..postgres.conninfo import connection_string
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import QUERY_SECONDS
-from ..postgres.instance import Instance
 from ..postgres.local import limits, slots
 from ..postgres.local.link import open_session
 from ..postgres.local.poll import Poller
@@ -98,7 +97,7 @@ class Standby:
 
     def __init__(self, config: SiteConfig, runner: Runner = run) -> None:
         self._config, self._run = config, runner
-        login = {"patience": PATIENCE_SECONDS, "application_name": "pgha-survey", "owner": config.owner, **config.local}
+        login = {**config.instance.owner_login(), "patience": PATIENCE_SECONDS, "application_name": "pgha-survey"}
         self.link = Poller(lambda: open_session(login), QUERY_SECONDS)
         self.conf = config.file("postgresql.conf")
         self.receiver = Receiver(config)
@@ -128,10 +127,10 @@ class Standby:
 
     def _settings(self, state: SiteState) -> dict[str, str]:
         config, peer = self._config, self._config.peer
-        ident = Path(config.config_directory, "pg_ident.conf")
+        ident = Path(config.instance.config_directory, "pg_ident.conf")
         settings = {
-            "include_dir": f"{config.config_directory}/conf.d",
-            "data_directory": config.data_directory,
+            "include_dir": f"{config.instance.config_directory}/conf.d",
+            "data_directory": config.instance.data_directory,
             "ident_file": str(ident if ident.exists() else config.data / "pg_ident.conf"),
             "pgha.site": str(self.announcement(state)),
             "recovery_min_apply_delay": f"{config.apply_delay_seconds * (state.phase is Phase.FOLLOWING)}s",
@@ -178,24 +177,22 @@ class Standby:
     def as_owner(self, program: str, *words: str) -> list[str]:
         """Return the command that runs one of PostgreSQL's programs on the data directory."""
         config = self._config
-        switch = ["runuser", "-u", config.owner, "--", "env", "--chdir=/"]
-        return [*switch, str(config.binaries / program), *words, "-D", str(config.data)]
+        switch = ["runuser", "-u", config.instance.owner, "--", "env", "--chdir=/"]
+        return [*switch, config.instance.program(program), *words, "-D", str(config.data)]
 
     def lacking_limits(self) -> dict[str, str]:
         """Return the limits that the source has raised above this node's. A hot standby pauses or fails on them."""
         config = self._config
-        return limits.lacking(
-            Instance(str(config.data), config.bin_directory, config_file=str(self.conf), owner=config.owner), self._run
-        )
+        return limits.lacking(replace(config.instance, config_file=str(self.conf)), self._run)
 
     def prepare(self) -> None:
         """Make the stopped data directory a standby's (S2) that can replay its WAL."""
         data = self._config.data
-        with acting_as(self._config.owner):
+        with acting_as(self._config.instance.owner):
             prepare_standby(data, "restore_command", "recovery_min_apply_delay")
         # As if by ALTER SYSTEM, so that the promoted cluster has the limits of its source.
         lacking = self.lacking_limits()
-        with acting_as(self._config.owner):
+        with acting_as(self._config.instance.owner):
             auto_conf.replace(data, auto_conf.assigned(auto_conf.read(data), lacking))
 
     def start(self) -> None:
@@ -215,7 +212,7 @@ class Standby:
 
     def log(self) -> str:
         """Return the last errors in its server log."""
-        end = server_log.tail(Path(self._config.log_file))
+        end = server_log.tail(Path(self._config.instance.log_file))
         # A line that was cut may be part of a statement.
         whole = end if len(end) <= LOG_CHARACTERS else end[-LOG_CHARACTERS:].partition("\n")[2]
         return private_instance.errors_in(harmless_log.quotable(whole))
@@ -256,7 +253,7 @@ class Standby:
         Unless the state is ``lossless``, the subscriptions are disabled too.
         """
         config, data = self._config, self._config.data
-        with acting_as(config.owner):
+        with acting_as(config.instance.owner):
             if (data / "standby.signal").exists():
                 write_atomically(data / "recovery.signal", "", 0o600)
                 (data / "standby.signal").unlink()

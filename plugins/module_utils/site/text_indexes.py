@@ -87,7 +87,7 @@ def _store(config: SiteConfig, record: Record) -> None:
 
 
 def _login(config: SiteConfig) -> dict[str, Any]:
-    return {**config.local, "owner": config.owner}
+    return config.instance.owner_login()
 
 
 def _doubts(config: SiteConfig, record: Record, source: Sequence[Use] = ()) -> Iterator[Doubt]:

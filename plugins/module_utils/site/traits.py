@@ -106,8 +106,8 @@ def of_data(login: Mapping[str, Any]) -> Traits:
 
 @contextlib.contextmanager
 def _empty_instance(config: SiteConfig) -> Iterator[dict[str, Any]]:
-    with private_instance.directory(Path(config.config_directory)) as own, (own / "log").open("wb") as log:
-        data, programs = own / "data", config.binaries
+    with private_instance.directory(config.instance.config) as own, (own / "log").open("wb") as log:
+        data, programs = own / "data", config.instance.binaries
         initdb = [str(programs / "initdb"), "--no-sync", "--no-locale", "--encoding=UTF8", f"--username={SUPERUSER}"]
         output_of([*initdb, str(data)], "initdb failed.", timeout=SECONDS)
         (own / "pg_hba.conf").write_text("local all all trust\n", encoding="utf-8")

@@ -62,14 +62,14 @@ SELECT bool_and(has_function_privilege(name, 'EXECUTE')) AND pg_has_role('pg_che
 
 def login(config: SiteConfig) -> dict[str, Any]:
     """Return libpq's parameters for the test copy."""
-    return {**config.local, "port": private_instance.PORT}
+    return {**config.instance.login(), "port": private_instance.PORT}
 
 
 def _rewinder(config: SiteConfig, host: str) -> Rewinder:
     """It drops none of the diverged WAL that earlier rewinds have kept."""
     peer, conf = config.peer, str(config.file("postgresql.conf"))
     reader = {**peer.login(host), "user": peer.catalog_user or peer.user}
-    return Rewinder(config.data, config.binaries, reader, conf, LONG_SECONDS, keep=0)
+    return Rewinder(config.data, config.instance.binaries, reader, conf, LONG_SECONDS, keep=0)
 
 
 def no_way_back(config: SiteConfig, host: str) -> str:
@@ -84,7 +84,7 @@ def no_way_back(config: SiteConfig, host: str) -> str:
 
 def _was_promoted(config: SiteConfig, state: SiteState) -> bool:
     """Whether the data may differ from the source's."""
-    control = pgdata.control(config.data, config.binaries)
+    control = pgdata.control(config.data, config.instance.binaries)
     skipped = state.timeline + SKIPPED_TIMELINES
     return control is None or pgdata.half_rewound(config.data) or control.reached_timeline > skipped
 
@@ -103,7 +103,7 @@ def _tidy(config: SiteConfig, state: SiteState) -> None:
 
 def promote(config: SiteConfig, standby: Standby, state: SiteState) -> None:
     """End recovery as a forced promotion does, but without a term, so that this data could supersede nothing."""
-    with acting_as(config.owner):
+    with acting_as(config.instance.owner):
         # PostgreSQL takes the first number that has no history file.
         for timeline in range(state.timeline + 1, state.timeline + SKIPPED_TIMELINES + 1):
             (config.data / "pg_wal" / f"{timeline:08X}.history").touch(0o600)
@@ -112,7 +112,7 @@ def promote(config: SiteConfig, standby: Standby, state: SiteState) -> None:
     # The namespace does not hide the node's Unix sockets, such as PgBouncer's.
     start(config, standby, state, **UNATTENDED)
     try:
-        isolate({**login(config), "owner": config.owner})
+        isolate({**login(config), "owner": config.instance.owner})
     finally:
         stop(config, state)
 
@@ -138,7 +138,7 @@ def stop(config: SiteConfig, state: SiteState) -> None:
     wait_until(
         lambda: not pgdata.in_use(config.data), time.monotonic() + STOP_SECONDS, "the test copy has stopped", 0.05
     )
-    with acting_as(config.owner):
+    with acting_as(config.instance.owner):
         _tidy(config, state)
 
 

@@ -21,6 +21,7 @@ from typing import Any
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import ACTIVE, properties_of, show
 from ..fencing import watchdog
+from ..migrations import instance_files
 from ..migrations.lower_limits import can_lower
 from ..migrations.resource_agent import last_synchronous_standby
 from ..model.codes import Code
@@ -30,6 +31,7 @@ from ..node.monitoring.backup_watch import local_state
 from ..node.state import inspection, snapshot
 from ..pacemaker.state import STOPPED
 from ..postgres import info as postgres
+from ..postgres.instance import Instance
 from ..postgres.local import disk_probe
 from ..postgres.rebuild import pgdata_layout
 from ..storage.drbd import state as drbd
@@ -111,7 +113,9 @@ def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str
         return {}
     node = config.load()
     # The node.json of release 0.2.0 lacks this key, and a deploy reads the vitals before it replaces that file.
-    node = replace(node, config_directory=node.config_directory or (expected or {}).get("config_directory") or "")
+    if not node.instance.config_directory and (directory := (expected or {}).get("config_directory")):
+        stored = {**asdict(node.instance), "config_directory": directory, "standby": node.standby}
+        node = replace(node, instance=Instance.of(instance_files.of_node(stored)))
     return {"vitals": asdict(inspection.inspect(node, str(service.get("role")), thorough=bool(expected)))}
 
 

@@ -17,8 +17,8 @@ from ..common.runner import run
 from ..postgres import gateway
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
+from ..postgres.instance import Instance
 from ..postgres.local.slots import SLOT
-from .places import Places
 
 ANALYZE_SECONDS = 7 * 86400
 COLLATIONS = """
@@ -38,30 +38,30 @@ PARTITIONED = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'p' AND 
 OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version ORDER BY name"
 
 
-def ask(places: Places, statement: str, values: tuple[Any, ...] = (), database: str = "postgres") -> list[Any]:
+def ask(instance: Instance, statement: str, values: tuple[Any, ...] = (), database: str = "postgres") -> list[Any]:
     """Run one statement."""
-    return gateway.ask({**places.login, "dbname": database}, statement, values, seconds=gateway.COPY_QUERY_SECONDS)
+    return gateway.ask({**instance.login(), "dbname": database}, statement, values, seconds=gateway.COPY_QUERY_SECONDS)
 
 
-def everywhere(places: Places, statement: str) -> Iterator[tuple[Any, ...]]:
+def everywhere(instance: Instance, statement: str) -> Iterator[tuple[Any, ...]]:
     """Yield the rows of a statement in every database, each after the name of its database."""
-    for (database,) in ask(places, "SELECT datname FROM pg_database WHERE datallowconn ORDER BY datname"):
-        yield from ((database, *row) for row in ask(places, statement, database=database))
+    for (database,) in ask(instance, "SELECT datname FROM pg_database WHERE datallowconn ORDER BY datname"):
+        yield from ((database, *row) for row in ask(instance, statement, database=database))
 
 
-def survey(places: Places) -> dict[str, Any]:
+def survey(instance: Instance) -> dict[str, Any]:
     """Return the extensions, slots and subscriptions of a primary."""
-    extensions = {name for _database, name in everywhere(places, "SELECT extname FROM pg_extension")}
-    slots = ask(places, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
-    streaming = ask(places, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
-    counts = list(everywhere(places, OBJECTS))
+    extensions = {name for _database, name in everywhere(instance, "SELECT extname FROM pg_extension")}
+    slots = ask(instance, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
+    streaming = ask(instance, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
+    counts = list(everywhere(instance, OBJECTS))
     return {
         "relations": sum(row[1] for row in counts),
         "large_objects": sum(row[2] for row in counts),
         "extensions": sorted(extensions),
         "slots": dict(slots),
         "streaming": [name for (name,) in streaming],
-        "subscriptions": [name for (name,) in ask(places, subscriptions.LISTED)],
+        "subscriptions": [name for (name,) in ask(instance, subscriptions.LISTED)],
     }
 
 
@@ -79,41 +79,41 @@ def changed_collations(used: list[tuple[Any, ...]], libc: str, icu: str) -> list
     ]
 
 
-def make_slots(places: Places, names: list[str]) -> None:
+def make_slots(instance: Instance, names: list[str]) -> None:
     """Create the slots of the standbys, which pg_upgrade does not keep."""
     for name in names:
-        ask(places, SLOT, (name, name))
+        ask(instance, SLOT, (name, name))
 
 
-def _analyze_partitioned(places: Places, environment: dict[str, str]) -> str:
+def _analyze_partitioned(instance: Instance, environment: dict[str, str]) -> str:
     """vacuumdb and autovacuum leave out the parents of partitions. Return the errors."""
     said = ""
-    for database, tables in itertools.groupby(everywhere(places, PARTITIONED), key=lambda row: row[0]):
+    for database, tables in itertools.groupby(everywhere(instance, PARTITIONED), key=lambda row: row[0]):
         script = "".join(f"ANALYZE {table};\n" for _database, table in tables)
-        argv = [places.program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1"]
+        argv = [instance.program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1"]
         done = run(argv, timeout=ANALYZE_SECONDS, stdin=script, env={**environment, "PGDATABASE": database})
         said += done.stderr if done.rc != 0 else ""
     return said
 
 
-def analyze(places: Places, rough: bool) -> list[str]:
+def analyze(instance: Instance, rough: bool) -> list[str]:
     """Collect the statistics that pg_upgrade has not kept.
 
     :param rough: with the smallest sample, which takes seconds and prevents the worst plans.
     :return: what is left for the operator.
     """
-    argv = [places.program("vacuumdb"), "--all", "--analyze-only", "--jobs=2", "--quiet"]
-    environment = private_instance.environment(str(places.login["host"]), places.port, places.version)
-    if places.version >= 18:
+    argv = [instance.program("vacuumdb"), "--all", "--analyze-only", "--jobs=2", "--quiet"]
+    environment = private_instance.environment(instance.socket_directory, instance.port, instance.version)
+    if instance.version >= 18:
         if rough:
             return []
         argv.append("--missing-stats-only")
     environment["PGOPTIONS"] += " -c default_statistics_target=1" * rough
     done = run(argv, timeout=ANALYZE_SECONDS, env=environment)
-    said = done.stderr if done.rc != 0 else _analyze_partitioned(places, environment)
+    said = done.stderr if done.rc != 0 else _analyze_partitioned(instance, environment)
     if done.rc != 0 or said:
         failed = PghaError("The statistics could not be collected.", ran=argv, said=said)
         # The cluster manager must be resumed in any case.
         return [] if rough else failed.as_result()["msg"].splitlines()
-    outdated = [] if rough else everywhere(places, OUTDATED)
+    outdated = [] if rough else everywhere(instance, OUTDATED)
     return [f'In the database {database}, run: ALTER EXTENSION "{name}" UPDATE' for database, name in outdated]

@@ -12,7 +12,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .places import Places
+from ..postgres.instance import Instance
+from .places import instance_of
 from .steps import Node
 
 
@@ -27,9 +28,9 @@ class NodeFacts:
     :ivar slots: the type of each replication slot. Only a primary reports this and what follows.
     """
 
-    new: Places
+    new: Instance
     role: str
-    places: Places | None = None
+    places: Instance | None = None
     journal: Node | None = None
     agent: bool = False
     paused: bool = False
@@ -47,8 +48,8 @@ class NodeFacts:
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:
         """Read the result of the module pg_upgrade."""
         typed: dict[str, Any] = {
-            "new": Places(**data["new"]),
-            "places": Places(**data["places"]) if data.get("places") else None,
+            "new": instance_of(data["new"]),
+            "places": instance_of(data["places"]) if data.get("places") else None,
             "journal": Node.of(data["journal"]) if data.get("journal") else None,
         }
         return cls(**{**data, **typed})

@@ -22,11 +22,12 @@ from ..common.wait import wait_until
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import CHECKPOINT_SECONDS
+from ..postgres.instance import Instance
 from ..postgres.model import Control, State
 from ..postgres.rebuild.clone import links
 from ..postgres.shutdown import Shutdown
 from . import catalogs, stale
-from .places import Places, Upgrade
+from .places import Upgrade
 
 UPGRADE_SECONDS = 86400
 ARCHIVER_SECONDS = 5.0
@@ -37,10 +38,10 @@ They are options, because ALTER SYSTEM would override a file.
 """
 
 
-def control_of(places: Places) -> Control:
+def control_of(instance: Instance) -> Control:
     """Return the control data."""
-    if (control := pgdata.control(places.data, Path(places.bin_directory))) is None:
-        raise PghaError(f"The control data in {places.data} cannot be read.")
+    if (control := pgdata.control(instance.data, instance.binaries)) is None:
+        raise PghaError(f"The control data in {instance.data} cannot be read.")
     return control
 
 
@@ -69,7 +70,7 @@ def _reports(staging: Path) -> str:
     return "\n".join([*texts, *dict.fromkeys(re.findall(r"(?m)^.*(?:FATAL|ERROR|unrecognized).*$", "".join(logs)))])
 
 
-def _lock_room(old: Places) -> str:
+def _lock_room(old: Instance) -> str:
     """Return the option that lets pg_dump lock all tables.
 
     The lock table grows with the number of backends. Of the settings that count, only this one is not recorded in WAL,
@@ -134,11 +135,11 @@ def check(upgrade: Upgrade) -> tuple[list[str], list[str]]:
     return catalogs.changed_collations(used, str(os.confstr("CS_GNU_LIBC_VERSION")).split()[-1], icu), said
 
 
-def stop(places: Places, standbys: list[str]) -> None:
+def stop(instance: Instance, standbys: list[str]) -> None:
     """Shut a server down cleanly. These standbys receive its last checkpoint; no other client delays it."""
     senders = "SELECT pid FROM pg_stat_replication WHERE lower(application_name) = ANY (%s)"
-    spared = [pid for (pid,) in catalogs.ask(places, senders, ([name.lower() for name in standbys],))]
-    shutdown = Shutdown(places.data, spared, archiver_seconds=ARCHIVER_SECONDS)
+    spared = [pid for (pid,) in catalogs.ask(instance, senders, ([name.lower() for name in standbys],))]
+    shutdown = Shutdown(instance.data, spared, archiver_seconds=ARCHIVER_SECONDS)
     if not shutdown.runs():
         raise PghaError("PostgreSQL has stopped by itself, so its last checkpoint may not have reached the standbys.")
     os.kill(shutdown.postmaster, signal.SIGINT)
@@ -150,7 +151,7 @@ def stop(places: Places, standbys: list[str]) -> None:
     wait_until(stopped, time.monotonic() + CHECKPOINT_SECONDS, "PostgreSQL has shut down", 0.02)
 
 
-def stop_primary(old: Places, standbys: list[str]) -> str:
+def stop_primary(old: Instance, standbys: list[str]) -> str:
     """Stop the primary; return the option that :func:`link` needs."""
     if catalogs.ask(old, "SELECT pg_is_in_recovery()")[0][0]:
         raise PghaError("This node is no longer the primary.")

@@ -18,31 +18,33 @@ from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.system.users import OWNER, as_owner
 from ..postgres import pgdata
+from ..postgres.instance import Instance
 from ..postgres.wal import wal_directory
 from . import catalogs, link, stale, trial
-from .places import Places, Upgrade
+from .places import Upgrade
 
 UNCHANGED = "The cluster is unchanged."
 
 
-def running(data: Path, new: Places) -> dict[str, Any]:
-    """Describe the server in a data directory: its ``role``, its ``places``, and for a primary its contents."""
+def running(deployed: Instance, new: Instance) -> dict[str, Any]:
+    """Describe the deployed server: its ``role``, its ``places``, and for a primary its contents."""
+    data = deployed.data
     pid = pgdata.postmaster_pid(data)
     if pid is None:
         return {"role": "stopped"}
     port = int((data / "postmaster.pid").read_text(encoding="utf-8").splitlines()[3])
     program = Path(str(Path(f"/proc/{pid}/exe").readlink()).removesuffix(" (deleted)"))
-    places = replace(new, data_directory=str(data), bin_directory=str(program.parent), port=port)
-    standby, config = as_owner(catalogs.ask, places, "SELECT pg_is_in_recovery(), current_setting('config_file')")[0]
-    places = replace(places, version=pgdata.data_version(data) or 0, config_directory=str(Path(config).parent))
-    found = {"role": "standby" if standby else "primary", "places": asdict(places)}
+    instance = replace(deployed, bin_directory=str(program.parent), port=port)
+    standby, config = as_owner(catalogs.ask, instance, "SELECT pg_is_in_recovery(), current_setting('config_file')")[0]
+    instance = replace(instance, version=pgdata.data_version(data) or 0, config_directory=str(Path(config).parent))
+    found = {"role": "standby" if standby else "primary", "places": asdict(instance)}
     if standby:
         return found
-    repairs = as_owner(stale.plan, places.login, new.version) if places.version < new.version else []
-    return found | as_owner(catalogs.survey, places) | {"repairs": repairs}
+    repairs = as_owner(stale.plan, instance.login(), new.version) if instance.version < new.version else []
+    return found | as_owner(catalogs.survey, instance) | {"repairs": repairs}
 
 
-def _refuse_missing(new: Places, extensions: Iterable[str]) -> None:
+def _refuse_missing(new: Instance, extensions: Iterable[str]) -> None:
     shared = Path(run([new.program("pg_config"), "--sharedir"], timeout=20).stdout.strip())
     if missing := [name for name in extensions if not (shared / "extension" / f"{name}.control").exists()]:
         raise PghaError(

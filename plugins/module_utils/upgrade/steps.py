@@ -23,8 +23,9 @@ from ..common.runner import output_of
 from ..common.system.users import OWNER, as_owner
 from ..postgres import gateway, pgdata
 from ..postgres.config import start_guard
+from ..postgres.instance import Instance
 from . import catalogs, link, stale, standby, switch
-from .places import JOURNAL, Places, Upgrade
+from .places import JOURNAL, Upgrade, instance_of
 
 BEGUN, SWITCHED = "begun", "switched"
 PRIMARY, STANDBY, PASSIVE = "primary", "standby", "passive"
@@ -63,7 +64,7 @@ class Node:
     @classmethod
     def of(cls, data: dict[str, Any]) -> Node:
         """Read the journal, or the order from the controller."""
-        upgrade = Upgrade(Places(**data["upgrade"]["old"]), Places(**data["upgrade"]["new"]))
+        upgrade = Upgrade(instance_of(data["upgrade"]["old"]), instance_of(data["upgrade"]["new"]))
         return cls(**{**data, "upgrade": upgrade})
 
     @property
@@ -85,7 +86,7 @@ class Node:
             as_owner(link.undo, self.upgrade)
         if self.role != PASSIVE:
             # The shutdown then has little to write. On a standby this is a restartpoint.
-            as_owner(gateway.checkpoint, self.upgrade.old.login)
+            as_owner(gateway.checkpoint, self.upgrade.old.login())
 
     def link(self) -> dict[str, Any]:
         """Stop and upgrade the primary; return its last ``checkpoint``, and ``warnings``."""
@@ -103,18 +104,18 @@ class Node:
         """Stop and upgrade a standby."""
         as_owner(standby.receive, self.upgrade, self.bundle, checkpoint)
 
-    def _start(self, places: Places) -> None:
-        if self.role == PASSIVE or pgdata.in_use(places.data):
+    def _start(self, instance: Instance) -> None:
+        if self.role == PASSIVE or pgdata.in_use(instance.data):
             return
-        log = f"/var/log/postgresql/postgresql-{places.instance}.log"
-        pg_ctl = [places.program("pg_ctl"), "start", "-w", "-t", str(START_SECONDS), "-D", str(places.data), "-l", log]
-        pg_ctl += ["-o", f"-c config_file='{places.config}/postgresql.conf'"]
+        log = instance.log_file
+        pg_ctl = [instance.program("pg_ctl"), "start", "-w", "-t", str(START_SECONDS), "-D", str(instance.data)]
+        pg_ctl += ["-l", log, "-o", f"-c config_file='{instance.postgresql_conf}'"]
         direct = ["sh", "-c", IN_PACEMAKER, "sh", "runuser", "-u", OWNER, "--", "env", "--chdir=/", *pg_ctl]
-        unit = ["systemctl", "restart", places.unit]
+        unit = ["systemctl", "restart", instance.unit]
         argv = start_guard.permitted(unit if self.agent else direct)
         output_of(argv, "PostgreSQL did not start.", timeout=START_SECONDS + 30)
-        if not pgdata.in_use(places.data):
-            raise PghaError(f"PostgreSQL {places.version} did not start.", next_step=f"see {log}, and run this again")
+        if not pgdata.in_use(instance.data):
+            raise PghaError(f"PostgreSQL {instance.version} did not start.", next_step=f"see {log}, and run this again")
 
     def roll_back(self, *, paused: bool) -> None:
         """Return to the old version.
@@ -155,7 +156,7 @@ class Node:
         old = self.upgrade.old
         self.bundle.unlink(missing_ok=True)
         if old.config.exists():
-            shutil.move(old.config, f"/etc/pgha/postgresql-{old.instance}.old")
+            shutil.move(old.config, f"/etc/pgha/postgresql-{old.label}.old")
         if self.role == PASSIVE or not self.upgrade.retired.exists():
             return []
         as_owner(switch.clear_live_directories, self.upgrade)

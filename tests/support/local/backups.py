@@ -7,6 +7,7 @@ import contextlib
 import datetime
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import health, job_state, restore, take
@@ -30,9 +31,7 @@ def settings_of(primary: LocalPostgres, monkeypatch: pytest.MonkeyPatch, *settin
     primary.must("/bin/mkdir", "main", "conf.d")
     (primary.directory / "conf.d/own.conf").write_text("\n".join([*settings, "fsync = off"]))
     (primary.directory / "postgresql.conf").write_text("include_dir = 'conf.d'\n")
-    return BackupConfig(
-        "main", str(primary.data), str(primary.bin), place, socket_directory=place, state_directory=place, max_age=3600
-    )
+    return BackupConfig("main", replace(primary.instance, config_directory=place), state_directory=place, max_age=3600)
 
 
 @contextlib.contextmanager

@@ -56,7 +56,7 @@ class LocalSite:
             return run(argv, **options)
         if argv[1] == "start":
             conf = f"-c config_file={self.config.file('postgresql.conf')}"
-            server.must("pg_ctl", "start", "-W", "-D", server.data, "-l", self.config.log_file, "-o", conf)
+            server.must("pg_ctl", "start", "-W", "-D", server.data, "-l", self.config.instance.log_file, "-o", conf)
         elif self.config.state().phase.unmanaged and pgdata.postmaster_pid(server.data):
             server.stop()
         return Completed(0, "", "")
@@ -159,13 +159,8 @@ def _site(server: LocalPostgres, name: str, peer: Peer) -> LocalSite:
     own = ["listen_addresses = ''", f"port = {server.port}", f"unix_socket_directories = '{server.directory}'"]
     own += ["fsync = off", "shared_buffers = 16MB", f"hba_file = '{server.data}/pg_hba.conf'", *SETTINGS]
     (etc / "conf.d" / "50.conf").write_text("\n".join(own) + "\n", encoding="utf-8")
-    config = SiteConfig(name, "n1", ["n1"], peer, str(server.data), str(server.bin), str(etc), port=server.port)
-    places = {
-        "socket_directory": server.directory,
-        "state_directory": state,
-        "log_file": server.directory / f"{name}.out",
-    }
-    return LocalSite(server, replace(config, **{key: str(path) for key, path in places.items()}))
+    instance = replace(server.instance, config_directory=str(etc), log_file=str(server.directory / f"{name}.out"))
+    return LocalSite(server, SiteConfig(name, "n1", ["n1"], peer, instance, state_directory=str(state)))
 
 
 @contextlib.contextmanager

@@ -22,7 +22,6 @@ from ...agent.control.operation import DONE, OperationTracker
 from ...agent.monitor.sessions import START_OPTIONS
 from ...common.errors import PghaError
 from ...common.wait import wait_until
-from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import NodeConfig
@@ -127,7 +126,7 @@ class AgentManager(Manager):
         """The agent begins with a checkpoint, which may take minutes. Paused clients must not wait for that."""
         poolers = switchover.poolers.checked()
         if poolers.logins:
-            checkpoints(self._config.login(SUPERUSER))
+            checkpoints(self._config.instance.login())
         tracker = OperationTracker(functools.partial(client.ask, self._run_directory), switchover.report)
         with poolers.paused(), _agent_errors():
             if tracker.track("switchover", PAUSED_SECONDS if poolers.logins else SWITCHOVER_SECONDS) != DONE:
@@ -138,7 +137,7 @@ class AgentManager(Manager):
 
     def restart_primary(self) -> None:
         """The agent is paused meanwhile, because it would hand over."""
-        unit, request = self._config.postgresql_unit, Path(self._run_directory, "start-request")
+        unit, request = self._config.instance.unit, Path(self._run_directory, "start-request")
         self._ask("pause")
         try:
             if self.read()[0].role != PRIMARY:
@@ -159,7 +158,7 @@ class AgentManager(Manager):
         except PghaError:
             systemctl("stop", "pgha-agent.service")
             records.remove(STATE / "record.json")
-        shut_down(Path(self._config.data_directory))
+        shut_down(self._config.instance.data)
 
     def stopped(self, unit: str) -> None:
         """The unit's stop command would hit the next postmaster. The restarted agent removes the VIPs."""

@@ -25,7 +25,6 @@ from ...pacemaker import cib
 from ...pacemaker.forced_promotion import READY, promotion_change
 from ...pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
 from ...pacemaker.move import move
-from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import NodeConfig
@@ -125,14 +124,14 @@ class PacemakerManager(Manager):
                 "primary": switchover.primary,
                 "standby": switchover.target,
                 "peer_host": config.peers[peer],
-                "port": config.port,
+                "port": config.instance.port,
                 "user": config.standby["catalog_user"],
                 "password_file": switchover.password_file,
                 "ca_file": config.standby["sslrootcert"],
                 "mode": config.mode,
-                "data_directory": config.data_directory,
+                "data_directory": config.instance.data_directory,
                 "bin_directory": config.standby["bin_directory"],
-                "socket_directory": config.socket_directory,
+                "socket_directory": config.instance.socket_directory,
                 "state_directory": self._lock.parent,
                 "resource": RESOURCE,
                 "addresses": switchover.vips,
@@ -150,7 +149,7 @@ class PacemakerManager(Manager):
             self._gateway.settle(SETTLE_SECONDS)
             return
         if not self._config.unit:
-            checkpoints(self._config.login(SUPERUSER))
+            checkpoints(self._config.instance.login())
         self._gateway.ready(SETTLE_SECONDS)
         move(
             self._gateway,

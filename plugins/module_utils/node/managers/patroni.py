@@ -22,7 +22,6 @@ from ...patroni.gateway import VERIFIED, Gateway
 from ...patroni.report import is_paused, leader_of, roles_of
 from ...patroni.store import CONNECT_SECONDS, LEADER, SYNCHRONOUS, Store
 from ...postgres.config import process_limits
-from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import SWITCHOVER, NodeConfig
@@ -121,7 +120,7 @@ class PatroniManager(Manager):
     def hand_over(self, switchover: Switchover) -> None:
         """Request the switchover, which Patroni completes by itself."""
         gateway, poolers = Gateway.load(), switchover.poolers.checked()
-        checkpoints(self._config.login(SUPERUSER))
+        checkpoints(self._config.instance.login())
         with poolers.paused():
             switchover.report(gateway.switch_over(switchover.target))
 
@@ -146,6 +145,6 @@ class PatroniManager(Manager):
     def begin(self) -> None:
         """Start Patroni, without the source's copy of the dynamic configuration."""
         if not VERIFIED.exists():
-            Path(self._config.data_directory, "patroni.dynamic.json").unlink(missing_ok=True)
+            Path(self._config.instance.data_directory, "patroni.dynamic.json").unlink(missing_ok=True)
             records.write(VERIFIED, "", 0o644)
         systemctl("start", "patroni.service")

@@ -39,8 +39,8 @@ def programs(config: NodeConfig) -> Iterator[Obstacle]:
         RESTART: ("postgres", "pg_ctl", "pg_controldata"),
         REJOIN: ("pg_rewind", "pg_basebackup") * config.streaming,
     }
-    needed = [(operation, config.binaries / name) for operation, names in tools.items() for name in names]
-    if (Path(config.config_directory) / start_guard.NAME).exists() and not config.patroni:
+    needed = [(operation, config.instance.binaries / name) for operation, names in tools.items() for name in names]
+    if (config.instance.config / start_guard.NAME).exists() and not config.patroni:
         needed.append((RESTART, start_guard.PROGRAM))
     needed += [(PROMOTION, RESOURCE_AGENT)] * RESOURCE_AGENT.parent.exists() * config.streaming
     for operation, path in needed:
@@ -73,7 +73,7 @@ def _enabled_by_deploy(record: Path, _modified: float) -> list[Path]:
 def services(config: NodeConfig, record: Path) -> Iterator[Obstacle]:
     """Compare with the deploy record, because the inventory may keep Pacemaker from starting at boot."""
     links = _enabled_by_deploy(record, record.stat().st_mtime) if record.exists() else []
-    started = dict.fromkeys((config.postgresql_unit, "postgresql@.service") * config.agent, RESTART)
+    started = dict.fromkeys((config.instance.unit, "postgresql@.service") * config.agent, RESTART)
     for unit, operation in (started | {link.name: REBOOT for link in links}).items():
         if (UNITS / unit).resolve() == Path(os.devnull):
             yield Obstacle(operation, f"{unit} is masked", f"on {config.name}: systemctl unmask {unit}")
@@ -88,7 +88,7 @@ def mounts(
     config: NodeConfig, table: Path = Path("/etc/fstab"), mounted: Path = Path("/proc/mounts")
 ) -> Iterator[Obstacle]:
     """Find a disk that was mounted by hand. ZFS mounts its own, and a container's engine does."""
-    points = set(map(str, mounts_of(data_places(Path(config.data_directory))))) - {"/"}
+    points = set(map(str, mounts_of(data_places(config.instance.data)))) - {"/"}
     if not points or not config.streaming or CONTAINER.exists():
         return
     listed = {os.path.normpath(point) for point in re.findall(r"(?m)^\s*[^#\s]\S*\s+(\S+)", text_of(table))}

@@ -112,14 +112,18 @@ def catalog(config: NodeConfig, ask: Ask) -> Iterator[Obstacle]:
 def local_parameters(config: NodeConfig, role: str = SUPERUSER, database: str = "postgres") -> dict[str, Any]:
     """Return those of a session over the socket, as the role's operating system user."""
     owner = SUPERUSER if role == SUPERUSER else AGENT_USER
-    return {**config.login(role), "dbname": database, "owner": owner, "application_name": APPLICATION}
+    return {**config.instance.login(role), "dbname": database, "owner": owner, "application_name": APPLICATION}
 
 
 def _connect(config: NodeConfig, login: Login) -> None:
     if not login.address:
         open_session(local_parameters(config, login.role, login.database)).close()
         return
-    tls = {"sslmode": "verify-ca", "sslrootcert": config.standby["sslrootcert"], "passfile": config.password_file}
+    tls = {
+        "sslmode": "verify-ca",
+        "sslrootcert": config.standby["sslrootcert"],
+        "passfile": config.instance.password_file,
+    }
     # libpq would look for it in the home of root.
     tls["sslcert"] = str(Path(f"~{SUPERUSER}/.postgresql/postgresql.crt").expanduser())
     parameters: dict[str, Any] = {

@@ -89,25 +89,29 @@ class Rehearsal:
         return found
 
     def _files(self) -> Iterator[Obstacle]:
-        config, directory = self._config, Path(self._config.config_directory)
+        config, directory = self._config, self._config.instance.config
         try:
             with acting_as(OWNER):
-                lines = conf_lines.read(directory / "postgresql.conf", Path(config.data_directory))
+                lines = conf_lines.read(directory / "postgresql.conf", config.instance.data)
         except OSError as error:
             yield start.unreadable(config, error)
             return
         named = [
-            Path(config.data_directory, line.value)
+            Path(config.instance.data_directory, line.value)
             for line in lines
             if line.name.startswith("ssl_") and line.name.endswith("_file")
         ]
-        installed = ("/var/lib/dpkg/status", "/usr/lib/locale/locale-archive", config.binaries.with_name("lib"))
+        installed = (
+            "/var/lib/dpkg/status",
+            "/usr/lib/locale/locale-archive",
+            config.instance.binaries.with_name("lib"),
+        )
         inputs = (
             lines,
             _stamps(directory, *named, *installed),
             hardware.memory_bytes(),
             hardware.huge_page_bytes(),
-            pgdata.has_data(Path(config.data_directory)),
+            pgdata.has_data(config.instance.data),
         )
         yield from self._unless_recent("start", inputs, lambda: start.configuration(config, lines, self._runner))
         yield from start.overrides(config, lines)
@@ -115,7 +119,7 @@ class Rehearsal:
 
     def _lacking_limits(self, values: list[int]) -> Iterator[Obstacle]:
         config, own = self._config, dict(zip(HOT_STANDBY_LIMITS, values, strict=True))
-        control = pgdata.control(Path(config.data_directory), config.binaries, as_user(self._runner, OWNER))
+        control = pgdata.control(config.instance.data, config.instance.binaries, as_user(self._runner, OWNER))
         if control and (names := limits.above(control.settings, own)):
             yield Obstacle(
                 PROMOTION,
@@ -124,7 +128,7 @@ class Rehearsal:
             )
 
     def _server(self) -> Iterator[Obstacle]:
-        config, processes = self._config, Processes(Path(self._config.data_directory))
+        config, processes = self._config, Processes(self._config.instance.data)
         if processes.postmaster() is None or processes.status() != "ready":
             return
         own = logins.needed(config)
@@ -143,7 +147,7 @@ class Rehearsal:
         wanted = [login for login in own if login.node in ("", *linked)]
         first = [login for login in wanted if login.role == SUPERUSER or login.database == "replication"]
         rest = [login for login in wanted if login not in first]
-        inputs = state, linked, _stamps(config.password_file, str(config.standby.get("sslrootcert")))
+        inputs = state, linked, _stamps(config.instance.password_file, str(config.standby.get("sslrootcert")))
         found = self._unless_recent("paths", inputs, lambda: logins.attempts(config, first), REPEAT_SECONDS * logged)
         yield from found or self._unless_recent("roles", inputs, lambda: logins.attempts(config, rest))
 
@@ -160,8 +164,8 @@ class Rehearsal:
     def _applies(self) -> bool:
         """Not to a standby cluster, whose cluster manager is idle, nor during a first copy or a major upgrade."""
         config = self._config
-        has_data = bool(config.config_directory and config.data_directory) and (
-            pgdata.has_data(Path(config.data_directory)) or not config.streaming
+        has_data = bool(config.instance.config_directory and config.instance.data_directory) and (
+            pgdata.has_data(config.instance.data) or not config.streaming
         )
         return has_data and not site_state.read().phase.unmanaged and not JOURNAL.exists()
 

@@ -55,7 +55,7 @@ def trial(config: NodeConfig, lines: Sequence[Line], runner: Runner) -> str:
 
     To compute its memory, it also checks the settings against each other, and loads its libraries and its key.
     """
-    data = Path(config.data_directory)
+    data = config.instance.data
     with tempfile.TemporaryDirectory(prefix="pgha-rehearsal-", dir=SCRATCH) as name:
         own, has_data = Path(name), pgdata.has_data(data)
         (own / "postgresql.conf").write_text("".join(f"{line.text}\n" for line in lines), "utf-8", "surrogateescape")
@@ -68,7 +68,13 @@ def trial(config: NodeConfig, lines: Sequence[Line], runner: Runner) -> str:
                 (own / path.relative_to(data)).symlink_to(path)
         for path in (own / "postgresql.conf", own / auto_conf.NAME, own / "global", own):
             shutil.chown(path, OWNER)
-        argv = [str(config.binaries / "postgres"), "-C", "shared_memory_size" if has_data else "port", "-D", name]
+        argv = [
+            str(config.instance.binaries / "postgres"),
+            "-C",
+            "shared_memory_size" if has_data else "port",
+            "-D",
+            name,
+        ]
         argv += [f"--data_directory={name}", "--external_pid_file=", "--log_destination=stderr"]
         done = as_user(runner, OWNER)(["env", "--chdir=/", *argv], timeout=TRIAL_SECONDS)
     if done.rc == 0:
@@ -142,7 +148,7 @@ def _denied(path: Path, mode: int) -> tuple[str, str] | None:
 
 def unreadable(config: NodeConfig, error: OSError) -> Obstacle:
     """Explain why the configuration could not be read."""
-    path = Path(error.filename or config.config_directory)
+    path = Path(error.filename or config.instance.config_directory)
     if path.exists() and (denied := _denied(path, os.R_OK)):
         return Obstacle(PROMOTION, denied[0], f"on {config.name}: {denied[1]}")
     return Obstacle(PROMOTION, f"{path} cannot be read: {error.strerror}")
@@ -150,7 +156,7 @@ def unreadable(config: NodeConfig, error: OSError) -> Obstacle:
 
 def _places(config: NodeConfig, values: Mapping[str, str]) -> Iterator[tuple[str, Path, int, bool]]:
     """Yield the operation, a path, how it uses that, and whether a deploy sets its owner and mode."""
-    data, use = Path(config.data_directory), os.R_OK | os.W_OK
+    data, use = config.instance.data, os.R_OK | os.W_OK
     if pgdata.has_data(data):
         yield from ((PROMOTION, path, use | os.X_OK, False) for path in (data, data / "pg_wal"))
         yield from ((RESTART, link, use | os.X_OK, False) for link in data.glob("pg_tblspc/*") if link.exists())
@@ -162,18 +168,22 @@ def _places(config: NodeConfig, values: Mapping[str, str]) -> Iterator[tuple[str
             if directory.exists() or _denied(directory.parent, os.W_OK):
                 yield RESTART, directory, os.W_OK | os.X_OK, False
     if config.streaming and not (config.agent or config.patroni):
-        yield from ((PROMOTION, path, use | os.X_OK, True) for path in [config.resource_directory] if path.exists())
-    if config.log_file.exists() and not config.patroni:
-        yield RESTART, config.log_file, os.W_OK, True
+        yield from (
+            (PROMOTION, path, use | os.X_OK, True)
+            for path in [Path(config.instance.resource_directory)]
+            if path.exists()
+        )
+    if Path(config.instance.log_file).exists() and not config.patroni:
+        yield RESTART, Path(config.instance.log_file), os.W_OK, True
     yield from ((RESTART, data / values[name], os.R_OK, True) for name in ("hba_file",) if name in values)
-    for socket in values.get("unix_socket_directories", config.socket_directory).split(","):
+    for socket in values.get("unix_socket_directories", config.instance.socket_directory).split(","):
         if (name := socket.strip().strip('"')).startswith("/"):
             yield RESTART, Path(name), os.W_OK | os.X_OK, False
 
 
 def permissions(config: NodeConfig, lines: Sequence[Line]) -> Iterator[Obstacle]:
     """Check the files and directories that PostgreSQL opens only at a start or a promotion."""
-    data = Path(config.data_directory)
+    data = config.instance.data
     if pgdata.has_data(data) and (data.stat().st_mode & 0o027 or data.stat().st_uid != pwd.getpwnam(OWNER).pw_uid):
         yield Obstacle(RESTART, f"{data} must belong to {OWNER}, with the mode 0700 or 0750")
     for operation, path, mode, ours in _places(config, {name: line.value for name, line in in_effect(lines).items()}):

@@ -67,10 +67,10 @@ class Ailments:
 
     def __init__(self, config: NodeConfig, runs: Callable[[], bool], run_directory: Path) -> None:
         self._config, self._published = config, run_directory / disk_probe.PUBLISHED.name
-        self._data = data = Path(config.data_directory)
+        self._data = data = config.instance.data
         # An open directory would keep a disk that moves from being unmounted.
         self._disks = disk_probe.DiskWatch(
-            lambda: data if config.data_directory and (config.streaming or runs()) else None,
+            lambda: data if config.instance.data_directory and (config.streaming or runs()) else None,
             config.service_directories,
             runs,
         )

@@ -32,7 +32,7 @@ BRIEF_SECONDS = 1.0
 
 def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
     if running:
-        with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.login(SUPERUSER)) as session:
+        with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.instance.login()) as session:
             return vitals.of_server(config, session.ask)
     return vitals.of_server(config, None)
 
@@ -63,8 +63,8 @@ def _logged(config: NodeConfig) -> dict[str, str]:
         text = run(["journalctl", "-qn300", "-ocat", "-u", "patroni"], timeout=5).stdout if config.patroni else ""
     # As its user, who could plant a symbolic link.
     with acting_as(SUPERUSER):
-        early = server_log.causes(text or server_log.tail(config.log_file))
-        collected = server_log.collected(Path(config.data_directory))
+        early = server_log.causes(text or server_log.tail(Path(config.instance.log_file)))
+        collected = server_log.collected(config.instance.data)
     return server_log.causes(collected) or early if collected else early
 
 
@@ -74,28 +74,34 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     :param role: that of the service.
     :param thorough: also what only the status needs, and what takes time.
     """
-    found = _of_server(config, running=bool(config.data_directory) and role in (snapshot.PRIMARY, snapshot.STANDBY))
+    found = _of_server(
+        config, running=bool(config.instance.data_directory) and role in (snapshot.PRIMARY, snapshot.STANDBY)
+    )
     known = observed()
     found = replace(
         found, ailments=known.ailments, commit_seconds=known.commit_seconds, promotion_seconds=known.promotion_seconds
     )
     # A read of that disk might never return.
-    if config.data_directory and config.config_directory and Code.DISK_HUNG.code not in known.ailments:
+    if (
+        config.instance.data_directory
+        and config.instance.config_directory
+        and Code.DISK_HUNG.code not in known.ailments
+    ):
         with contextlib.closing(Rehearsal(config)) as rehearsal:
             found = replace(found, obstacles=rehearsal.run(), logged=_logged(config))
     if not thorough:
         # What an operation must not break. A slow proxy is left out, so that it delays nothing and is no finding.
         answers = vitals.greet_proxies(config, BRIEF_SECONDS) if role == snapshot.PRIMARY else {}
         return replace(found, proxies={name: True for name, pem in answers.items() if pem is not None})
-    files = file_access.inaccessible(Path(config.data_directory), SUPERUSER) if config.data_directory else []
+    files = file_access.inaccessible(config.instance.data, SUPERUSER) if config.instance.data_directory else []
     # The data directory of a passive node with a disk that moves is not mounted.
-    version = Path(config.config_directory).parent.name
+    version = config.instance.version
     return replace(
         found,
         **vitals.of_host(config, primary=role == snapshot.PRIMARY),
         move=vitals.of_move(config, found),
-        kept_bytes=_kept_bytes(Path(config.data_directory).resolve()) if config.data_directory else {},
+        kept_bytes=_kept_bytes(config.instance.data.resolve()) if config.instance.data_directory else {},
         inaccessible=[str(path) for path in files],
-        packages=packages.installed(run, version, config.packages) if version else {},
+        packages=packages.installed(run, str(version), config.packages) if version else {},
         observer_stale=snapshot.read(time.monotonic()) is None,
     )

@@ -32,8 +32,8 @@ class PostgresProbe:
 
     def __init__(self, config: NodeConfig, owner: str = SUPERUSER) -> None:
         data, login = (
-            Path(config.data_directory),
-            {**config.login(SUPERUSER), "owner": owner, "patience": QUERY_SECONDS},
+            config.instance.data,
+            {**config.instance.login(), "owner": owner, "patience": QUERY_SECONDS},
         )
         self._signal, self._pid_file = str(data / "standby.signal"), str(data / "postmaster.pid")
         self.processes = Processes(data)

@@ -32,7 +32,6 @@ from ...move import view as move_view
 from ...move.side import RECORD, Record
 from ...postgres.contents import damage, wraparound
 from ...postgres.disk_space import mounts_of
-from ...postgres.gateway import SUPERUSER
 from ...postgres.local.ping import SSL_REQUEST
 from ...postgres.rebuild.clone import links
 from ..config import PATH, RUN_DIRECTORY, NodeConfig
@@ -96,7 +95,7 @@ def greet_proxies(config: NodeConfig, seconds: float = ANSWER_SECONDS) -> dict[s
 
 
 def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
-    paths = [*Path(config.config_directory).glob("pgha-*.crt")] if config.config_directory else []
+    paths = [*config.instance.config.glob("pgha-*.crt")] if config.instance.config_directory else []
     paths += [
         path
         for name in ("agent", "backup", "etcd/*", "patroni", "zookeeper")
@@ -119,7 +118,7 @@ def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
 
     :param ask: None if PostgreSQL does not run.
     """
-    verified = damage.recorded(Path(config.data_directory).resolve()) if config.data_directory else damage.Record()
+    verified = damage.recorded(config.instance.data.resolve()) if config.instance.data_directory else damage.Record()
     known = Vitals(damage=verified.damage, site=site_view.read())
     if ask is None:
         return known
@@ -136,7 +135,7 @@ def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
 
 def of_move(config: NodeConfig, server: Vitals) -> dict[str, Any]:
     """Return the state of a logical move, which takes a connection to the other side."""
-    return asdict(move_view.read(config.login(SUPERUSER), server.move_view)) if server.move else {}
+    return asdict(move_view.read(config.instance.login(), server.move_view)) if server.move else {}
 
 
 def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
@@ -147,8 +146,8 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
     for name, pem in (*_certificates(config), *presented):
         with contextlib.suppress(PghaError):
             seconds[name] = int(expiry(pem) - time.time())
-    data, places = Path(config.data_directory), {}
-    if config.data_directory:
+    data, places = config.instance.data, {}
+    if config.instance.data_directory:
         places = {"data": data, "wal": data / "pg_wal", **{str(to): to for to in links(data).values()}}
     mounts = mounts_of([*places.values(), *config.service_directories, RUN_DIRECTORY])
     return {

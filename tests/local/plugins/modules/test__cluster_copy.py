@@ -42,7 +42,8 @@ def test_a_copy_only_reads_the_repository_and_does_nothing_in_the_name_of_its_so
         source.stop()
         source.must("/bin/chmod", "-R", "a-w", "repository")
         copy = source.beside("copy")
-        own, options = replace(config, data_directory=str(copy.data)), {"repo1-path": f"{source.directory}/repository"}
+        own = replace(config, instance=replace(config.instance, data_directory=str(copy.data)))
+        options = {"repo1-path": f"{source.directory}/repository"}
         lines = as_owner(follow, own, options, Target(NAME, "audit"))
         with pytest.raises(PghaError, match="is not empty"):
             as_owner(new_cluster.copy, own, options, Target())

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of a removal, with real PostgreSQL processes."""
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
@@ -23,9 +25,9 @@ def test_a_node_whose_role_has_changed_since_the_plan_is_not_touched(tmp_path, m
     with local_postgres() as primary:
         standby, steps = primary.standby(), removal.Removal("shop", only_reads)
         with pytest.raises(PghaError, match="promoted"):
-            steps.stop_standby(removal.Instance("unit", primary.data, primary.bin, tmp_path, primary.port))
+            steps.stop_standby(replace(primary.instance, unit="unit", config_directory=str(tmp_path)))
         with pytest.raises(PghaError, match="no longer the primary"):
-            steps.free_primary(removal.Instance("unit", standby.data, standby.bin, tmp_path, standby.port), [])
+            steps.free_primary(replace(standby.instance, unit="unit", config_directory=str(tmp_path)), [])
 
 
 def test_the_plain_server_waits_for_no_standby_and_keeps_the_other_settings():

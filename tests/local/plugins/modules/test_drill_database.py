@@ -12,7 +12,7 @@ PRESENT, ABSENT = {"state": "present", "password": "it's; secret"}, {"state": "a
 
 def test_it_replaces_and_drops_only_the_database_of_a_drill():
     with local_postgres() as server:
-        node = NodeConfig("demo", "n1", "vote", data_directory=str(server.data), socket_directory=str(server.directory))
+        node = NodeConfig("demo", "n1", "vote", instance=server.instance)
         assert [work(one, node)["changed"] for one in (PRESENT, PRESENT, ABSENT, ABSENT)] == [True, True, True, False]
         server.sql("CREATE DATABASE pgha_drill")
         with pytest.raises(PghaError, match="belongs to postgres"):

@@ -27,9 +27,7 @@ def verified(node, rate=0):
 
 
 def problems(node):
-    config = NodeConfig(
-        "shop", node.name, "vote", data_directory=str(node.data), port=node.port, socket_directory=str(node.directory)
-    )
+    config = NodeConfig("shop", node.name, "vote", instance=node.instance)
     return {
         found.code: found.message for found in inspection.inspect(config, "standby", thorough=False).problems(node.name)
     }

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import health
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.local.rendering import render
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
@@ -47,7 +48,9 @@ def test_the_default_limit_is_half_of_what_the_disk_could_hold(tmp_path, monkeyp
     for directory in ("data/pg_wal", "main"):
         (tmp_path / directory).mkdir(parents=True)
     for queue_bytes, expected in ((0, 50 * 2**30), (10**9, 10**9)):
-        config = BackupConfig("main", str(tmp_path / "data"), queue_bytes=queue_bytes, state_directory=str(tmp_path))
+        config = BackupConfig(
+            "main", Instance(str(tmp_path / "data")), queue_bytes=queue_bytes, state_directory=str(tmp_path)
+        )
         monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=100 * 2**30))
         health.limit_queue(config)
         assert health.read(config).queue_bytes == expected

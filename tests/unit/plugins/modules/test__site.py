@@ -4,6 +4,7 @@
 """What the module _site leaves alone."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import Peer, SiteConfig
 from ansible_collections.pgha.cluster.plugins.modules import _site
@@ -13,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.modules import _site
 def config(tmp_path):
     (tmp_path / "global").mkdir()
     (tmp_path / "global" / "pg_control").touch()
-    return SiteConfig("b", "n1", ["n1"], Peer("cluster", "a"), str(tmp_path), "", "", state_directory=str(tmp_path))
+    return SiteConfig("b", "n1", ["n1"], Peer("cluster", "a"), Instance(str(tmp_path)), state_directory=str(tmp_path))
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ import math
 import os
 import re
 import signal
+from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import half_done, new_cluster, restore, transactions
@@ -114,7 +115,7 @@ def test_a_time_before_drop_tablespace_keeps_the_tablespace(story):
 def test_a_new_cluster_from_before_drop_database_has_it(story):
     config, primary, targets = story
     primary.must("/bin/mkdir", "--mode=700", "copy")
-    empty = type(config)("main", str(primary.directory / "copy"), config.bin_directory, config.config_directory)
+    empty = type(config)("main", replace(config.instance, data_directory=str(primary.directory / "copy")))
     as_owner(new_cluster.copy, empty, {"repo1-path": f"{primary.directory}/repository"}, targets["DROP DATABASE idle"])
     with started(primary, "copy") as copy:
         assert copy.sql("TABLE t", database="idle") == "42"

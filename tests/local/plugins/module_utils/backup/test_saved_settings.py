@@ -32,7 +32,8 @@ def new_server(source, name):
     primary.must("/bin/mkdir", "-p", "--mode=700", f"{name}/conf.d", f"{name}/data")
     place = primary.directory / name
     (place / "conf.d/50-pgha.conf").write_text("datestyle = iso\n")
-    return replace(config, data_directory=str(place / "data"), config_directory=str(place)), place / inherited.FILE
+    instance = replace(config.instance, data_directory=str(place / "data"), config_directory=str(place))
+    return replace(config, instance=instance), place / inherited.FILE
 
 
 def test_a_copy_gets_those_that_its_inventory_lacks(source):
@@ -43,7 +44,7 @@ def test_a_copy_gets_those_that_its_inventory_lacks(source):
 
 def test_a_restore_on_new_servers_gets_them_and_a_later_one_keeps_what_the_cluster_has(source):
     config, file = new_server(source, "new")
-    source[0].must("initdb", "--no-sync", config.data_directory)
+    source[0].must("initdb", "--no-sync", config.instance.data_directory)
     as_owner(restore.recover, config, PgBackRest("main"), Target(), quiet)
     as_owner(restore.advance, config, restore.SWAPPED)
     assert file.read_text().splitlines()[1:] == CARRIED

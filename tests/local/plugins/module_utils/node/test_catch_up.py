@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.node import catch_up
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
@@ -44,7 +45,7 @@ def work(given, archive=ARCHIVE):
 
 def service(node, primary, **more):
     given = busy.arguments(node, primary)
-    config = NodeConfig("main", node.name, "vote", port=node.port, socket_directory=str(node.directory), standby=given)
+    config = NodeConfig("main", node.name, "vote", instance=node.instance, standby=given)
     return replace(catch_up.of_node(config, primary.name, ARCHIVE), **more)
 
 
@@ -139,7 +140,7 @@ def test_a_delta_restore_that_outlasts_its_slot_is_completed_from_the_archive(pr
     pgbackrest = ("/usr/bin/pgbackrest", f"--config={place}/pgbackrest.conf", "--stanza=main")
     primary.must(*pgbackrest, "--repo1-bundle", "backup")
     primary.must("/bin/mkdir", "conf.d")
-    config = BackupConfig("main", str(node.data), str(node.bin), str(place))
+    config = BackupConfig("main", Instance(str(node.data), str(node.bin), str(place)))
     with ThreadPoolExecutor() as pool:
         rebuild = pool.submit(as_owner, restore_slowly, busy.arguments(node, primary, force=True), config)
         wait_until(lambda: (place / "restored").exists() or rebuild.done(), 120, "the backup is restored")

@@ -21,9 +21,8 @@ def test_a_promotion_and_a_crash_wake_it(monkeypatch, tmp_path):
     manager.read = lambda **_options: (PRIMARY.manager, Situation())
     with local_postgres() as primary:
         server = primary.standby()
-        place = {"data_directory": str(server.data), "socket_directory": str(server.directory), "port": server.port}
         config, directories = (
-            NodeConfig("demo", "n1", "vote", **place),
+            NodeConfig("demo", "n1", "vote", instance=server.instance),
             {"run_directory": tmp_path, "state_directory": tmp_path},
         )
         running = observer.Observer(config, manager, PostgresProbe(config), alerts.Dispatcher({}, ""), **directories)

@@ -21,9 +21,7 @@ def test_our_slot_gives_way_before_the_disk_is_full_and_the_users_does_not():
             shutil.chown(wal, "postgres")
             server.start()
             server.sql(*(f"SELECT pg_create_physical_replication_slot('{name}', true)" for name in ("pgha_n2", "n2")))
-            config = NodeConfig(
-                "x", "n1", "vote", data_directory=str(server.data), socket_directory=str(server.directory)
-            )
+            config = NodeConfig("x", "n1", "vote", instance=server.instance)
             with contextlib.closing(PostgresProbe(config)) as probe:
 
                 def dropped():

@@ -28,8 +28,7 @@ SETTINGS = ("wal_retrieve_retry_interval = 100ms",)
 
 
 def config_of(server, **more):
-    place = {"data_directory": str(server.data), "socket_directory": str(server.directory), "port": server.port}
-    return NodeConfig("demo", "n1", "vote", **place, **more)
+    return NodeConfig("demo", "n1", "vote", instance=server.instance, **more)
 
 
 def protect(subscriber, probe):

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import base, patroni
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
@@ -233,7 +234,7 @@ def test_patroni_loses_its_permission_before_it_is_stopped(monkeypatch, tmp_path
     monkeypatch.setattr(patroni, "VERIFIED", verified)
     monkeypatch.setattr(patroni, "systemctl", lambda *words: seen.append((words[0], verified.exists())))
     manager = base.manager_of(
-        config.SiteConfig("a", "n1", ["n1"], config.Peer("cluster", "b"), str(tmp_path), "", "", "patroni").node
+        config.SiteConfig("a", "n1", ["n1"], config.Peer("cluster", "b"), Instance(str(tmp_path)), "patroni").node
     )
     manager.let_go()
     manager.begin()

@@ -54,7 +54,7 @@ def test_a_test_copy_leaves_no_trace(meanwhile):
     with local_sites() as (a, b), a.service(), b.service():
         archived = a.server.directory / "archived"
         conf = f"archive_mode = on\narchive_command = 'touch {archived}'\n"
-        Path(b.config.config_directory, "conf.d", "60.conf").write_text(conf)
+        Path(b.config.instance.config_directory, "conf.d", "60.conf").write_text(conf)
         a.server.sql(INSERT)
         b.must_follow(a)
         inode, test = b.server.data.stat().st_ino, held(b)

@@ -33,11 +33,13 @@ def test_settings_that_change_results_are_inherited_and_the_others_listed(sites)
         *(f"{name} = '{value}'" for name, value in kept.items()), "work_mem = 9MB", "statement_timeout = 9000"
     )
     a.server.must("pg_ctl", "restart", "-D", a.server.data, "-l", "log", "-o", "-c random_page_cost=1.5")
-    Path(b.config.config_directory, "conf.d/60.conf").write_text("work_mem = 9MB\n")
+    Path(b.config.instance.config_directory, "conf.d/60.conf").write_text("work_mem = 9MB\n")
     said = "\n".join(b.copy()["warnings"])
     assert "random_page_cost = 1.5" in said and "statement_timeout = 9000" in said
     assert not [name for name in (*kept, "work_mem") if name in said]
-    with psycopg.connect(**b.config.local, dbname="postgres", autocommit=True, client_encoding="UTF8") as session:
+    with psycopg.connect(
+        **b.config.instance.login(), dbname="postgres", autocommit=True, client_encoding="UTF8"
+    ) as session:
         del kept["client_encoding"]
         assert {name: session.execute(f"SHOW {name}").fetchone()[0] for name in kept} == kept
 
@@ -69,7 +71,7 @@ def test_more_origins_than_this_node_can_track_are_refused(sites):
     with pytest.raises(PghaError, match=f"11 replication origins, and a standby with {limit} = 10 crashes"):
         b.copy()
     assert not b.server.data.exists()
-    Path(b.config.config_directory, "conf.d/60.conf").write_text(f"{limit} = 11\n")
+    Path(b.config.instance.config_directory, "conf.d/60.conf").write_text(f"{limit} = 11\n")
     assert "more than 11 replication origins" in "".join(b.copy()["warnings"])
 
 

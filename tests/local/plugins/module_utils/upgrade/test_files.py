@@ -20,14 +20,16 @@ from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import (
     steps,
     switch,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade, instance_of
 from ansible_collections.pgha.cluster.tests.support.local.postgres import binaries
 
 
 def upgrade_in(root):
-    return Upgrade(
-        *(Places(v, "main", f"{root}/{v}/main", f"/lib/{v}/bin", f"{root}/etc/{v}/main", 5432) for v in (15, 17))
-    )
+    def as_journalled_by_0_4_0(version):
+        paths = {"data_directory": f"{root}/{version}/main", "config_directory": f"{root}/etc/{version}/main"}
+        return {"version": version, "cluster": "main", "bin_directory": f"/lib/{version}/bin", "port": 5432, **paths}
+
+    return Upgrade(*(instance_of(as_journalled_by_0_4_0(version)) for version in (15, 17)))
 
 
 def write(directory, files):

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link, stale, switch
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 FOLD = "CREATE OR REPLACE FUNCTION fold(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN {}; END'"
@@ -82,7 +82,7 @@ def test_no_lookup_misses_a_row_at_any_time(old):
     (config / "conf.d/own.conf").write_text("fsync = off")
     upgrade = Upgrade(
         *(
-            Places(pgdata.major_version(server.bin), "main", str(server.data), str(server.bin), str(config), old.port)
+            replace(server.instance, version=pgdata.major_version(server.bin), config_directory=str(config))
             for server in (old, new)
         )
     )

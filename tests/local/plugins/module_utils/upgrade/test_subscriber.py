@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The real pg_upgrade on a subscriber. It accepts the installed version as both the old and the new one."""
 
+from dataclasses import replace
+
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -25,10 +27,8 @@ def test_no_worker_writes_during_an_upgrade_and_the_advice_restores_the_subscrip
         publisher.sql("INSERT INTO feed SELECT generate_series(1, 99)")
 
         (old.directory / "conf.d").mkdir()
-        common = {"bin_directory": str(old.bin), "config_directory": str(old.directory), "port": old.port}
-        upgrade = Upgrade(
-            *(Places(old.version, "main", str(old.directory / name), **common) for name in (old.name, "new"))
-        )
+        instance = replace(old.instance, version=old.version, config_directory=str(old.directory))
+        upgrade = Upgrade(instance, replace(instance, data_directory=str(old.directory / "new")))
         as_owner(link._initdb, upgrade)
         as_owner(link._pg_upgrade, upgrade)
         assert table.read_bytes() == on_the_standbys

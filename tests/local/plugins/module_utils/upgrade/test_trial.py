@@ -3,28 +3,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What would stop an upgrade after the primary has stopped, with the installed version as both the old and the new."""
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link, trial
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
-def upgrade_of(server, monkeypatch, *settings):
-    monkeypatch.setattr(Places, "login", server.login)
+def upgrade_of(server, *settings):
     server.must("/bin/mkdir", "-p", "etc/conf.d")
     (server.directory / "etc/postgresql.conf").write_text("include_dir = 'conf.d'\n")
     (server.directory / "etc/conf.d/own.conf").write_text("\n".join([*settings, "fsync = off"]))
-    common = {"bin_directory": str(server.bin), "config_directory": str(server.directory / "etc"), "port": server.port}
-    return Upgrade(
-        *(Places(server.version, "main", str(server.directory / name), **common) for name in (server.name, "new"))
-    )
+    old = replace(server.instance, version=server.version, config_directory=str(server.directory / "etc"))
+    return Upgrade(old, replace(old, data_directory=str(server.directory / "new")))
 
 
-def test_a_setting_or_library_that_the_new_version_lacks_is_found_beforehand(monkeypatch):
+def test_a_setting_or_library_that_the_new_version_lacks_is_found_beforehand():
     with local_postgres() as server:
-        upgrade, altered = upgrade_of(server, monkeypatch), server.data / "postgresql.auto.conf"
+        upgrade, altered = upgrade_of(server), server.data / "postgresql.auto.conf"
         altered.write_text("shared_preload_libraries = 'auto_explain, $libdir/pg_stat_statements'\n")
         assert as_owner(trial.obstacles, upgrade) == []
         altered.write_text("shared_preload_libraries = 'auto_explain, gone'\n")
@@ -34,10 +33,10 @@ def test_a_setting_or_library_that_the_new_version_lacks_is_found_beforehand(mon
         assert f'"stats_temp_directory" in file "{altered}"' in found
 
 
-def test_more_tables_than_locks_are_upgraded_and_partitioned_ones_analysed(monkeypatch):
+def test_more_tables_than_locks_are_upgraded_and_partitioned_ones_analysed():
     limits = ("max_locks_per_transaction = 10", "max_connections = 8", "max_wal_senders = 0")
     with local_postgres(*limits) as server:
-        upgrade = upgrade_of(server, monkeypatch, *limits)
+        upgrade = upgrade_of(server, *limits)
         server.sql("DO 'BEGIN FOR n IN 1..1200 LOOP EXECUTE format(''CREATE TABLE t%s ()'', n); COMMIT; END LOOP; END'")
         server.sql("CREATE TABLE parent (n int) PARTITION BY LIST (n)", "CREATE TABLE part PARTITION OF parent DEFAULT")
         server.sql("INSERT INTO parent VALUES (1)")
@@ -47,13 +46,12 @@ def test_more_tables_than_locks_are_upgraded_and_partitioned_ones_analysed(monke
         as_owner(link._initdb, upgrade)
         assert as_owner(link.link, upgrade, as_owner(link.stop_primary, upgrade.old, []))[1] == []
         # After a rollback, higher limits would stop the standbys.
-        as_owner(link.undo, Upgrade(upgrade.old, Places(**{**vars(upgrade.new), "data_directory": "/nonexistent/x"})))
+        as_owner(link.undo, Upgrade(upgrade.old, replace(upgrade.new, data_directory="/nonexistent/x")))
         assert pgdata.control(server.data, server.bin).as_result()["settings"]["max_locks_per_transaction"] == 10
 
         new = server.beside(upgrade.staging.name)
         new.start()
-        monkeypatch.setattr(Places, "login", new.login)
-        assert as_owner(catalogs.analyze, Places(**{**vars(upgrade.new), "port": new.port}), False) == []
+        assert as_owner(catalogs.analyze, replace(upgrade.new, port=new.port), False) == []
         assert new.sql("SELECT count(*) FROM pg_stats WHERE tablename = 'parent'") == "1"
 
 

@@ -22,6 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import private_instance
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
 from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import (
     NOON,
@@ -41,7 +42,7 @@ def node(tmp_path, monkeypatch):
     monkeypatch.setattr(pgdata, "major_version", lambda _binaries: 15)
     monkeypatch.setattr(health, "is_primary", lambda _data: True)
     return config.BackupConfig(
-        "main", str(tmp_path / "data"), queue_bytes=2**20, state_directory=str(tmp_path / "state")
+        "main", Instance(str(tmp_path / "data")), queue_bytes=2**20, state_directory=str(tmp_path / "state")
     )
 
 

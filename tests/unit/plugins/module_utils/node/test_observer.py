@@ -13,6 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.config import No
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state import snapshot
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY, STANDBY
 
 
@@ -43,7 +44,7 @@ class Node:
             (directory / name).mkdir()
         self.due, self.hanging = {}, set()
         self.observer = observer.Observer(
-            NodeConfig("demo", "n1", "pacemaker", data_directory=str(directory / "data"), rejoin="rewind"),
+            NodeConfig("demo", "n1", "pacemaker", instance=Instance(str(directory / "data")), rejoin="rewind"),
             self.manager,
             self.service,
             SimpleNamespace(send=lambda event: self.sent.append(event["kind"]), reap=lambda: None),

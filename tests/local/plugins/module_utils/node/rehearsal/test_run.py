@@ -93,17 +93,8 @@ def configure(server, name, authority):
     write(data / "pgpass", "*:*:*:*:secret\n")
     standby = {"bin_directory": str(server.bin), "user": "pgha_replication", "catalog_user": "pgha_rewind"}
     standby |= {"port": server.port, "sslrootcert": str(data / "pgha-ca.crt")}
-    places = {"data_directory": str(data), "config_directory": str(data), "socket_directory": str(server.directory)}
-    config = NodeConfig(
-        "local",
-        name,
-        "",
-        port=server.port,
-        peers=ADDRESSES,
-        standby=standby,
-        password_file=str(data / "pgpass"),
-        **places,
-    )
+    instance = replace(server.instance, password_file=str(data / "pgpass"))
+    config = NodeConfig("local", name, "", instance=instance, peers=ADDRESSES, standby=standby)
     server.must("pg_ctl", "start", "-D", data, "-l", server.directory / f"{server.name}.log")
     return Node(server, config)
 

@@ -14,6 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.state.ailments i
     cluster_unit,
     suspended_processes,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import disk_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import Row, WalSender
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
@@ -26,7 +27,7 @@ def test_a_hung_a_full_and_an_emptied_disk(tmp_path, monkeypatch):
     monkeypatch.setattr(NodeConfig, "service_directories", [])
     with small_disk(tmp_path / "disk") as disk:
         runs = []
-        config = NodeConfig("demo", "n1", "vote", tolerance=1, data_directory=str(disk))
+        config = NodeConfig("demo", "n1", "vote", tolerance=1, instance=Instance(str(disk)))
         ailments = Ailments(config, lambda: bool(runs), tmp_path)
         ailments.workers["disks"].step()
         with hung(disk):

@@ -10,8 +10,9 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 
 def probe_of(server):
-    place = {"data_directory": str(server.data), "port": server.port, "socket_directory": str(server.directory)}
-    return contextlib.closing(service.PostgresProbe(NodeConfig("demo", server.name, "vote", **place), owner=""))
+    return contextlib.closing(
+        service.PostgresProbe(NodeConfig("demo", server.name, "vote", instance=server.instance), owner="")
+    )
 
 
 def test_a_standby_is_followed_through_a_promotion_and_a_stop():

@@ -13,6 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import V
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import metrics
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state import vitals
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.status import vitals as status
 from ansible_collections.pgha.cluster.tests.support.fakes import node_states
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
@@ -28,7 +29,7 @@ def codes(found):
 
 def test_the_first_certificate_of_a_file_to_expire_counts(tmp_path):
     (tmp_path / "pgha-ca.crt").write_text(certificates.issue("far", days=31).pem)
-    config = NodeConfig("shop", "n1", "vote", data_directory=str(tmp_path), config_directory=str(tmp_path))
+    config = NodeConfig("shop", "n1", "vote", instance=Instance(str(tmp_path), config_directory=str(tmp_path)))
     for days, expected in ((31, []), (29, [Code.CERTIFICATE_EXPIRING]), (-1, [Code.CERTIFICATE_EXPIRED])):
         (tmp_path / "pgha-server.crt").write_text(
             certificates.issue("a", days=99).pem + certificates.issue("b", days=days).pem

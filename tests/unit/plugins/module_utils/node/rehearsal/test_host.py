@@ -7,8 +7,12 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal import host
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 
-CONFIG = NodeConfig("demo", "n1", "", agent=True, config_directory="/etc/postgresql/15/main", data_directory="/srv/pg")
+INSTANCE = Instance(
+    "/srv/pg", "/usr/lib/postgresql/15/bin", "/etc/postgresql/15/main", unit="postgresql@15-main.service"
+)
+CONFIG = NodeConfig("demo", "n1", "", agent=True, instance=INSTANCE)
 
 
 def test_a_masked_unit_and_one_that_the_deploy_had_enabled(tmp_path, monkeypatch):
