@@ -6,7 +6,7 @@
     name: pgha.cluster.pgbackrest
     tasks_from: install
   vars:
-    pgbackrest_postgresql: {data_directory: "{{ postgresql_data_directory }}"}
+    pgbackrest_postgresql: {instance: "{{ __postgresql_instance }}"}
 
 - name: Name the job
   ansible.builtin.set_fact:
@@ -16,9 +16,7 @@
   pgha.cluster._cluster_copy:
     settings:
       stanza: "{{ pgha_config.copy_of.stanza }}"
-      data_directory: "{{ postgresql_data_directory }}"
-      bin_directory: "{{ postgresql_bin_directory }}"
-      config_directory: "{{ postgresql_config_directory }}"
+      instance: "{{ __postgresql_instance }}"
       wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
       tablespaces: "{{ postgresql_tablespace_directories }}"
     repository: "{{ pgha_config.copy_of.pgbackrest | to_json }}"

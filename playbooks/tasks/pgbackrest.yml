@@ -17,13 +17,10 @@
     pgbackrest_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
     pgbackrest_postgresql: "{{ __pgha_backup_postgresql if inventory_hostname in pgha_topology.database else {} }}"
     __pgha_backup_postgresql:
-      data_directory: "{{ postgresql_data_directory }}"
-      bin_directory: "{{ postgresql_bin_directory }}"
-      config_directory: "{{ postgresql_config_directory }}"
+      instance: "{{ __postgresql_instance }}"
       wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
       tablespaces: "{{ postgresql_tablespace_directories }}"
       archive_directory: "{{ postgresql_archive_directory }}"
-      port: "{{ postgresql_port | int }}"
   block:
     - name: Disable the repositories that are turned off
       ansible.builtin.include_role:

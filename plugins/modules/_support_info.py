@@ -46,7 +46,7 @@ from ..module_utils.node import config, support
 
 def work(hours: int, runner: Runner) -> dict[str, Any]:
     """Collect."""
-    data = config.load().data_directory if config.PATH.exists() else ""
+    data = config.load().instance.data_directory if config.PATH.exists() else ""
     found = {
         "files": support.files([f"{data}/postgresql.auto.conf"] if data else []),
         "outputs": support.outputs(runner),

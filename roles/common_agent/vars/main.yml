@@ -13,7 +13,7 @@ __common_agent_peer: "{{ pgha_topology.database | difference([inventory_hostname
 __common_agent_addresses: "{{ pgha_topology.nodes | items2dict(key_name='name', value_name='addresses') }}"
 __common_agent_public: "{{ pgha_topology.hosts | items2dict(key_name='name', value_name='address') }}"
 __common_agent_fenced: "{{ pgha_topology.fence_devices | map(attribute='server') | unique }}"
-__common_agent_unit: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
+__common_agent_unit: "{{ __postgresql_unit }}"
 __common_agent_run_directory: /run/pgha-agent
 
 # These settings override the operator's. Only pgha-agent sets synchronous_standby_names: a value here would take effect when

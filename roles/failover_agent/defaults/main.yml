@@ -7,6 +7,8 @@ failover_agent_strict: false
 failover_agent_fencing: true
 failover_agent_postgresql_port: 5432
 failover_agent_socket_directory: /var/run/postgresql
+failover_agent_config_directory: ""
+failover_agent_pid_file: ""
 failover_agent_ping_targets: []
 failover_agent_client_address: ""
 # [address, port] of the relay on the witness; empty on the keepalived stack.

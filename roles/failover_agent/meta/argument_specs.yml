@@ -67,6 +67,14 @@ argument_specs:
         type: path
         default: /var/run/postgresql
         description: The directory of PostgreSQL's Unix socket.
+      failover_agent_config_directory:
+        type: str
+        default: ""
+        description: The directory of C(postgresql.conf). Empty for the one that Debian gives the unit.
+      failover_agent_pid_file:
+        type: str
+        default: ""
+        description: PostgreSQL's C(external_pid_file). Empty for the one that Debian gives the unit.
       failover_agent_ping_targets:
         type: list
         elements: str

@@ -18,6 +18,8 @@ __failover_agent_unit: /etc/systemd/system/pgha-agent.service
 # also moves the VIPs. It kills a hung PostgreSQL itself, because sudo may not start on that node.
 __failover_agent_capabilities: "{{ ['CAP_NET_RAW', 'CAP_KILL'] + (['CAP_NET_ADMIN'] if failover_agent_stack == 'vote' else []) }}"
 
+# Only for a play that calls this role with the variables of release 0.4.0, which assumed Debian's layout.
+__failover_agent_label: "{{ failover_agent_unit | regex_replace('^.*@|[.]service$', '') }}"
 __failover_agent_config:
   name: "{{ failover_agent_name }}"
   peer: "{{ failover_agent_peer }}"
@@ -27,11 +29,14 @@ __failover_agent_config:
   stack: "{{ failover_agent_stack }}"
   strict: "{{ failover_agent_strict }}"
   fencing: "{{ failover_agent_fencing }}"
-  port: "{{ failover_agent_postgresql_port }}"
-  data_directory: "{{ failover_agent_data_directory }}"
-  bin_directory: "{{ failover_agent_bin_directory }}"
-  unit: "{{ failover_agent_unit }}"
-  socket_directory: "{{ failover_agent_socket_directory }}"
+  instance:
+    data_directory: "{{ failover_agent_data_directory }}"
+    bin_directory: "{{ failover_agent_bin_directory }}"
+    config_directory: "{{ failover_agent_config_directory or '/etc/postgresql/' ~ __failover_agent_label | replace('-', '/', 1) }}"
+    socket_directory: "{{ failover_agent_socket_directory }}"
+    port: "{{ failover_agent_postgresql_port }}"
+    pid_file: "{{ failover_agent_pid_file or failover_agent_socket_directory ~ '/' ~ __failover_agent_label ~ '.pid' }}"
+    unit: "{{ failover_agent_unit }}"
   state_directory: /var/lib/pgha-agent
   run_directory: /run/pgha-agent
   ping_targets: "{{ failover_agent_ping_targets }}"

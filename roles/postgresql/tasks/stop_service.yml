@@ -4,5 +4,5 @@
 # take effect, and systemd does not treat a later stop by the cluster manager as a failure.
 - name: Stop the distribution's PostgreSQL service
   ansible.builtin.systemd_service:
-    name: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
+    name: "{{ __postgresql_unit }}"
     state: stopped

@@ -18,7 +18,7 @@ __postgresql_settings:
   listen_addresses: "*"
   port: "{{ postgresql_port }}"
   hba_file: "{{ postgresql_config_directory }}/pg_hba.conf"
-  unix_socket_directories: /var/run/postgresql
+  unix_socket_directories: "{{ __postgresql_socket_directory }}"
   password_encryption: scram-sha-256
   ssl: true
   ssl_min_protocol_version: TLSv1.2

@@ -33,9 +33,27 @@ __postgresql_session: "{{ postgresql_version | pgha.cluster.session_options }}"
 
 __postgresql_try: /usr/local/sbin/pgha-try
 
+# The local PostgreSQL, as the settings of our programs describe it. See Instance in module_utils/postgres/instance.py.
+__postgresql_instance:
+  version: "{{ postgresql_version | int }}"
+  label: "{{ __postgresql_label }}"
+  bin_directory: "{{ postgresql_bin_directory }}"
+  data_directory: "{{ postgresql_data_directory }}"
+  config_directory: "{{ postgresql_config_directory }}"
+  socket_directory: "{{ __postgresql_socket_directory }}"
+  port: "{{ postgresql_port | int }}"
+  log_file: "{{ __postgresql_log }}"
+  pid_file: "{{ __postgresql_pid_file }}"
+  unit: "{{ __postgresql_unit }}"
+  password_file: "{{ postgresql_password_file }}"
+__postgresql_label: "{{ postgresql_version }}-{{ postgresql_cluster }}"
+__postgresql_socket_directory: /var/run/postgresql
+__postgresql_log: "/var/log/postgresql/postgresql-{{ __postgresql_label }}.log"
+__postgresql_pid_file: "{{ __postgresql_socket_directory }}/{{ __postgresql_label }}.pid"
+__postgresql_unit: "postgresql@{{ __postgresql_label }}.service"
+
 # The configuration files, except the server certificate and key.
 __postgresql_main: "{{ postgresql_config_directory }}/postgresql.conf"
-__postgresql_log: "/var/log/postgresql/postgresql-{{ postgresql_version }}-{{ postgresql_cluster }}.log"
 __postgresql_files:
   - {path: "{{ postgresql_data_directory | dirname }}", state: directory, owner: postgres, group: postgres, mode: "0755"}
   - {path: "{{ postgresql_config_directory }}/conf.d", state: directory, owner: postgres, group: postgres, mode: "0755"}
@@ -161,7 +179,7 @@ __postgresql_try_settings: >-
   else postgresql_bin_directory ~ '/postgres -C port -c config_file=%s -c data_directory=' ~ postgresql_data_directory
   ~ ' -c hba_file=/dev/null -c ident_file=/dev/null' }}
 
-__postgresql_units: [postgresql.service, "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"]
+__postgresql_units: [postgresql.service, "{{ __postgresql_unit }}"]
 
 # First in conf.d, so that every other file overrides it.
 __postgresql_sizing_file: "{{ postgresql_config_directory }}/conf.d/00-pgha-sizing.conf"

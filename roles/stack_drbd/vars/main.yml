@@ -30,8 +30,8 @@ __stack_drbd_waits_for: >-
   {{ 'dd iflag=direct bs=4096 count=1 status=none if=' ~ __stack_drbd_device if __stack_drbd_reserved | bool else '' }}
 # Flushes dirty buffers before a stop, while clients still work, as in the pacemaker stack.
 __stack_drbd_before_stop: >-
-  {{ '' if __stack_drbd_unit | bool else '/usr/sbin/runuser -u postgres -- ' ~ __stack_drbd_psql ~ ' -q -h /var/run/postgresql -p '
-  ~ postgresql_port | default(5432) ~ ' -d postgres -c CHECKPOINT -c CHECKPOINT' }}
+  {{ '' if __stack_drbd_unit | bool else '/usr/sbin/runuser -u postgres -- ' ~ __stack_drbd_psql ~ ' -q -h '
+  ~ __postgresql_socket_directory ~ ' -p ' ~ postgresql_port | default(5432) ~ ' -d postgres -c CHECKPOINT -c CHECKPOINT' }}
 # An aborted recovery starts over, and may have 64 GB of WAL to replay. A failed one ends immediately.
 __stack_drbd_start_seconds: 14400
 # How long PostgreSQL may reject connections after its recovery.

@@ -33,7 +33,7 @@ __stack_pacemaker_state: /var/lib/pgha
 __stack_pacemaker_session: "{{ postgresql_version | pgha.cluster.session_options }}"
 __stack_pacemaker_before_stop: >-
   /usr/sbin/runuser -u postgres -- /usr/bin/env {{ ('PGOPTIONS=' ~ __stack_pacemaker_session) | to_json }} /usr/bin/psql -Xq
-  -h /var/run/postgresql -p {{ postgresql_port }} -d postgres -c CHECKPOINT -c CHECKPOINT
+  -h {{ __postgresql_socket_directory }} -p {{ postgresql_port }} -d postgres -c CHECKPOINT -c CHECKPOINT
 __stack_pacemaker_start_seconds: 120
 # A promotion ends when all WAL is replayed. Commits wait for the standby's flush, not its replay, which can be minutes behind after
 # a bulk load. A timeout would abort the replay and start it again.
