@@ -25,23 +25,15 @@ plugin_routing:
       action_plugin: pgha.cluster.cluster_check
     cluster_drill_report:
       action_plugin: pgha.cluster.cluster_check
-    cluster_failover_check:
-      action_plugin: pgha.cluster.cluster_check
-    cluster_rebuild_check:
-      action_plugin: pgha.cluster.cluster_check
     cluster_reload_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_remove_check:
-      action_plugin: pgha.cluster.cluster_check
-    cluster_restart_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_rotation_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_split_brain_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_status:
-      action_plugin: pgha.cluster.cluster_check
-    cluster_switchover_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_upgrade_check:
       action_plugin: pgha.cluster.cluster_check

@@ -20,10 +20,11 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_failover_check:
-        target: "{{ pgha_config.target }}"
-        accept_loss: "{{ pgha_config.accept_loss }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.failover.check
+        with:
+          target: "{{ pgha_config.target }}"
+          accept_loss: "{{ pgha_config.accept_loss }}"
       register: pgha_failover
 
     - name: Show the plan
@@ -41,28 +42,26 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname != pgha_config.target
 
-    - name: Have the subscriptions disabled at the promotion
-      pgha.cluster._subscriptions:
-        state: watched
-        port: "{{ postgresql_port | default(5432) }}"
-      when: hostvars['localhost']['pgha_failover']['may_lose_commits']
+    - name: Promote the node
+      pgha.cluster._node:
+        call: control.tasks.failover
+        with:
+          lossy: "{{ hostvars['localhost']['pgha_failover']['may_lose_commits'] }}"
+          limits: "{{ __pgha_limits }}"
+          described:
+            cluster: "{{ pgha_config.cluster_name }}"
+            name: "{{ inventory_hostname }}"
+            stack: "{{ pgha_config.stack }}"
+            agent: "{{ pgha_config.capabilities.agent }}"
+            streaming: "{{ pgha_config.capabilities.streaming }}"
+            unit: "{{ pgha_config.service.unit | default('') }}"
+            instance: "{{ __postgresql_instance | default({}) }}"
+      register: __pgha_promoted
 
-    - name: Fail over
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: failover
-
-    - name: Make sure that the subscriptions are disabled
-      pgha.cluster._subscriptions:
-        state: disabled
-        port: "{{ postgresql_port | default(5432) }}"
-      register: __pgha_subscriptions
-      when: hostvars['localhost']['pgha_failover']['may_lose_commits']
-
-    - name: Show the subscriptions to resynchronise
+    - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __pgha_subscriptions.lines }}"
-      when: __pgha_subscriptions.lines | default([]) | length > 0
+        msg: "{{ __pgha_promoted.lines }}"
+      when: __pgha_promoted.lines | length > 0
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

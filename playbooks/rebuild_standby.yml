@@ -19,11 +19,12 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_rebuild_check:
-        target: "{{ pgha_config.target }}"
-        how: "{{ pgha_config.rebuild }}"
-        max_rate: "{{ pgha_config.clone_max_rate }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.rebuild_standby.check
+        with:
+          target: "{{ pgha_config.target }}"
+          how: "{{ pgha_config.rebuild }}"
+          max_rate: "{{ pgha_config.clone_max_rate }}"
       register: pgha_rebuild_order
 
     - name: Show the plan

@@ -37,9 +37,11 @@
       when: pgha_config.restart == 'os_updates'
 
     - name: Read the updates and the running jobs
-      pgha.cluster._reboot_info:
-        updates: "{{ pgha_config.restart == 'os_updates' }}"
-        proxy_vip: "{{ pgha_config.proxies.vip }}"
+      pgha.cluster._node:
+        call: control.tasks.read_host
+        with:
+          updates: "{{ pgha_config.restart == 'os_updates' }}"
+          proxy_vip: "{{ pgha_config.proxies.vip }}"
       register: __pgha_reboot
 
 - name: Plan the rolling restart
@@ -50,14 +52,16 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Select the nodes and check the preconditions
-      pgha.cluster.cluster_restart_check:
-        which: "{{ pgha_config.restart }}"
-        target: "{{ pgha_config.target }}"
-        mode: "{{ pgha_config.replication_mode }}"
-        accept: "{{ pgha_config.accept }}"
-        hosts: "{{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_reboot', 'host']) | map('default', {}))) }}"
-        proxies: "{{ pgha_config.proxies.hosts | list }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.rolling_restart.check
+        with:
+          which: "{{ pgha_config.restart }}"
+          target: "{{ pgha_config.target }}"
+          mode: "{{ pgha_config.replication_mode }}"
+          accept: "{{ pgha_config.accept }}"
+          hosts: >-
+            {{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_reboot', 'host']) | map('default', {}))) }}
+          proxies: "{{ pgha_config.proxies.hosts | list }}"
       register: pgha_restart_order
 
     - name: Show the plan
@@ -74,17 +78,18 @@
   vars:
     __pgha_order: "{{ hostvars['localhost']['pgha_restart_order'] | default({}) }}"
   tasks:
-    - name: Require every vote
-      ansible.builtin.import_tasks: tasks/require_votes.yml
-
     - name: Restart the standby first
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: restart_standby
+      ansible.builtin.include_tasks: tasks/restart_standby.yml
       when: inventory_hostname in __pgha_order.first
 
+    - name: Require every vote
+      ansible.builtin.import_tasks: tasks/require_votes.yml
+      when: inventory_hostname == __pgha_order.in_place
+
     - name: Restart the primary in place
-      pgha.cluster._primary_restart:
+      pgha.cluster._node:
+        call: control.tasks.restart_primary
+        with: {limits: "{{ __pgha_limits }}"}
       when: inventory_hostname == __pgha_order.in_place
 
 - name: Restart the standbys one at a time
@@ -95,14 +100,8 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require every vote
-      ansible.builtin.import_tasks: tasks/require_votes.yml
-      when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
-
     - name: Restart the standby
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: restart_standby
+      ansible.builtin.include_tasks: tasks/restart_standby.yml
       when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
 
 - name: Switch over
@@ -119,14 +118,8 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require every vote
-      ansible.builtin.import_tasks: tasks/require_votes.yml
-      when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
-
     - name: Restart the old primary, now a standby
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: restart_standby
+      ansible.builtin.include_tasks: tasks/restart_standby.yml
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
 
 - name: Reboot the other hosts one at a time

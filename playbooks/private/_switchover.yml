@@ -12,11 +12,12 @@
   vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_switchover_check:
-        target: "{{ pgha_config.target }}"
-        mode: "{{ pgha_config.replication_mode }}"
-        accept: "{{ pgha_config.accept }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.switchover.check
+        with:
+          target: "{{ pgha_config.target }}"
+          mode: "{{ pgha_config.replication_mode }}"
+          accept: "{{ pgha_config.accept }}"
       register: pgha_switchover
 
     - name: Show the plan
@@ -45,6 +46,4 @@
       when: not pgha_switchover.needed or inventory_hostname not in [pgha_switchover.primary, pgha_switchover.target]
 
     - name: Switch over
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: switchover
+      ansible.builtin.import_tasks: ../tasks/switchover.yml

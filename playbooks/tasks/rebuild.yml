@@ -8,5 +8,5 @@
 
 - name: Rebuild the standby
   ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-    tasks_from: rebuild_standby
+    name: pgha.cluster.common_node
+    tasks_from: rebuild

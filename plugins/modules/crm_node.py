@@ -78,88 +78,24 @@ steps:
     lifetime: {description: V(forever) or V(reboot), type: str}
 """
 
-from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import run_module
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker import cib, parse, plan_node
+from ..module_utils.pacemaker import plan_node
+from ..module_utils.pacemaker.changes import change_node, remove_node
 from ..module_utils.pacemaker.gateway import Gateway
-
-_DEFAULT_WAIT = 30
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Read, plan, stop if check mode, apply, read again."""
+    """Change or remove the node."""
     params = module.params
     if params["state"] == "absent":
-        return remove(module, gateway)
+        return remove_node(gateway, params["name"], params["wait"], check_mode=module.check_mode)
     wanted = plan_node.Wanted(params["name"], params["state"], params["attributes"], params["lifetime"])
-    gateway.ready(params["wait"] or _DEFAULT_WAIT)
-
-    def plan() -> tuple[plan_node.Step, ...]:
-        return plan_node.make_plan(parse.parse_attributes(cib.read(gateway.query_cib())), wanted)
-
-    steps = plan()
-    result = {
-        "changed": bool(steps),
-        "steps": [asdict(step) for step in steps],
-        "diff": {"before": "".join(s.before_line for s in steps), "after": "".join(s.after_line for s in steps)},
-    }
-    if module.check_mode:
-        return result
-    for step in steps:
-        gateway.set_attribute(wanted.node, step.name, step.value, step.lifetime)
-    # Attributes reach the CIB through pacemaker-attrd, a moment after they were set.
-    gateway.wait_until(lambda: not plan(), params["wait"] or _DEFAULT_WAIT, lambda: left(wanted, plan()))
-    if params["wait"]:
-        gateway.settle(params["wait"])
-    return result
-
-
-def remove(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Remove a node from the cluster, if it is in the CIB."""
-    name, wait = module.params["name"], module.params["wait"]
-    gateway.ready(wait or _DEFAULT_WAIT)
-
-    def known() -> bool:
-        return name in parse.parse_attributes(cib.read(gateway.query_cib()))
-
-    changed = known()
-    result = {"changed": changed, "steps": [], "diff": {"before": f"node {name}\n" if changed else "", "after": ""}}
-    if module.check_mode or not changed:
-        return result
-    online = {node.name for node in parse.parse_monitor(gateway.must_monitor()).nodes if node.online}
-    if name in online:
-        raise PghaError(
-            f"{name} is online: a cluster member cannot be removed.",
-            next_step=f"on {name}: systemctl stop pacemaker corosync",
-        )
-    gateway.remove_node(name)
-    gateway.wait_until(lambda: not known(), wait or _DEFAULT_WAIT, lambda: still_present(name))
-    if wait:
-        gateway.settle(wait)
-    return result
-
-
-def still_present(name: str) -> PghaError:
-    """Return the error for a node that is still in the CIB after its removal."""
-    return PghaError(
-        f"{name} is still in the CIB after it was removed.",
-        next_step="check that no node's corosync.conf still lists it, then run the playbook again",
-    )
-
-
-def left(wanted: plan_node.Wanted, steps: tuple[plan_node.Step, ...]) -> PghaError:
-    """Return the error for attributes that did not reach the CIB."""
-    return PghaError(
-        f"{wanted.node} still differs after its attributes were set.",
-        said=", ".join(step.name for step in steps),
-        next_step="see 'journalctl -u pacemaker' for another client that sets them",
-    )
+    return change_node(gateway, wanted, params["wait"], check_mode=module.check_mode)
 
 
 def main() -> None:

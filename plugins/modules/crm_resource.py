@@ -75,61 +75,29 @@ nodes:
   elements: str
 """
 
-from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import run_module
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker import cib, parse, plan_node
+from ..module_utils.pacemaker.changes import DEFAULT_WAIT, clear_failures, promoted_nodes
 from ..module_utils.pacemaker.gateway import Gateway
-from ..module_utils.pacemaker.model import Failure
 from ..module_utils.pacemaker.move import move as move_resource
 from ..module_utils.pacemaker.move import places
 from ..module_utils.postgres.pooler import OPTIONS as POOLER
 from ..module_utils.postgres.pooler import Poolers
 
-_DEFAULT_WAIT = 30
-
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Read, plan, stop if check mode, apply, read again."""
-    name, node, wait = module.params["name"], module.params["node"], module.params["wait"]
-    gateway.ready(wait or _DEFAULT_WAIT)
-
-    def failures() -> tuple[Failure, ...]:
-        monitor = parse.parse_monitor(gateway.must_monitor())
-        attributes = parse.parse_attributes(cib.read(gateway.query_cib()))
-        return plan_node.failures_of(monitor, attributes, name, node)
-
-    found = failures()
-    lines = [f"{f.resource}: {f.task} failed on {f.node}: {f.reason or f.status}\n" for f in found]
-    result = {
-        "changed": bool(found),
-        "failures": [asdict(failure) for failure in found],
-        "diff": {"before": "".join(lines), "after": ""},
-    }
-    if module.check_mode:
-        return result
-    if found:
-        gateway.clean(name, node, refresh=False)
-    if wait:
-        gateway.settle(wait)
-        back = failures()
-        if back:
-            raise PghaError(
-                "The failures were cleaned up, but recurred.",
-                said="; ".join(f"{f.resource}: {f.task} on {f.node}: {f.reason or f.status}" for f in back),
-                next_step="fix the cause first: see 'journalctl -u pacemaker' on that node, and the service's own log",
-            )
-    return result
+    """Clear the failures."""
+    given = module.params
+    return clear_failures(gateway, given["name"], given["node"], given["wait"], check_mode=module.check_mode)
 
 
 def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Move the resource, verify its location, and remove the constraint."""
-    name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or _DEFAULT_WAIT
+    name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or DEFAULT_WAIT
     gateway.ready(wait)
 
     before = places(gateway, name, node)
@@ -146,33 +114,9 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
 
 def wait_for_promotion(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Run the resource's monitor until an instance is promoted."""
-    name, wait = module.params["name"], module.params["wait"] or _DEFAULT_WAIT
-
-    def roles() -> dict[str, str]:
-        ours = plan_node.members_of(parse.parse_monitor(gateway.must_monitor()), name)
-        # Pacemaker reports the role as soon as it has requested the action.
-        return {place: one.role for one in ours if one.pending not in ("Starting", "Promoting") for place in one.nodes}
-
-    def promoted() -> bool:
-        held = roles().values()
-        if "Promoted" in held:
-            return True
-        # Not during its start: the monitor would record it as stopped, possibly after the start has finished.
-        if "Unpromoted" in held:
-            gateway.check(name)
-        return False
-
-    def not_promoted() -> PghaError:
-        return PghaError(
-            f"{name} was not promoted on any node within {wait} seconds.",
-            said=gateway.status_text(),
-            next_step="run the status playbook to see what blocks the promotion of each node",
-        )
-
-    if not module.check_mode:
-        gateway.wait_until(promoted, wait, not_promoted)
-    return {"changed": False, "nodes": sorted(place for place, role in roles().items() if role == "Promoted")}
+    """Return the promoted nodes, once there is one."""
+    name, wait = module.params["name"], module.params["wait"] or DEFAULT_WAIT
+    return {"changed": False, "nodes": promoted_nodes(gateway, name, wait, check_mode=module.check_mode)}
 
 
 def main() -> None:

@@ -97,57 +97,12 @@ copied_bytes:
   type: int
 """
 
-from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
-from ..module_utils.storage.drbd.change import STATES, ResourceState, reached, steps
-from ..module_utils.storage.drbd.disk import Disk
+from ..module_utils.storage.drbd.apply import work
+from ..module_utils.storage.drbd.change import STATES
 from ..module_utils.storage.drbd.gateway import Gateway
-
-
-def _read(gateway: Gateway, state: str) -> ResourceState:
-    resource = gateway.status()
-    first = state.startswith("first_sync")
-    return ResourceState(
-        resource=resource,
-        generations=gateway.generations() if first else None,
-        adjustments=gateway.adjustments() if resource is not None and state in ("adjusted", "up") else (),
-    )
-
-
-def _do(gateway: Gateway, disk: Disk | None, step: str, copy: str) -> int:
-    """Perform one step; return the number of bytes backed up."""
-    if step == "keep_copy":
-        return (disk or Disk(run, gateway.disk_of(gateway.name))).keep_copy(copy)
-    if step == "force_primary":
-        gateway.primary(force=True)
-    elif step == "discard":
-        gateway.connect(discard=True)
-    else:
-        getattr(gateway, step)()
-    return 0
-
-
-def work(params: dict[str, Any], gateway: Gateway, disk: Disk | None, check_mode: bool) -> dict[str, Any]:
-    """Read, plan, apply, wait."""
-    state, copy = params["state"], params["keep_copy"] or ""
-    now = _read(gateway, state)
-    planned = [one for one in steps(state, now) if one != "keep_copy" or copy]
-    resource, copied = now.resource, 0
-    if not check_mode:
-        for step in planned:
-            copied += _do(gateway, disk, step, copy)
-        if planned or state in ("synchronized", "connected", "invalidated"):
-            resource = gateway.until(lambda one: reached(state, one), state, params["wait"])
-    shown = list(now.adjustments) if planned == ["adjust"] else planned
-    return {
-        "changed": bool(planned),
-        "steps": planned,
-        "resource": None if resource is None else resource.as_result(),
-        "copied_bytes": copied,
-        "diff": {"before": "", "after": "".join(f"{one}\n" for one in shown)},
-    }
 
 
 def main() -> None:

@@ -50,7 +50,6 @@ class Settings:
     expected: dict[str, Any]
     poolers: list[dict[str, Any]]
     vips: dict[str, dict[str, Any]]
-    password_file: str
 
     @classmethod
     def load(cls, path: Path = PATH) -> Settings:

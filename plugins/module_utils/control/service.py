@@ -13,7 +13,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import logging
 import os
 import queue
@@ -21,14 +20,13 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Sequence
-from pathlib import Path
 from typing import Any
 
-from ..common.errors import UNCHANGED, PghaError
+from ..common.errors import PghaError
+from ..common.files import file_lock
 from .channel import ANSWER_SECONDS, Channel, Settings, connect
 
 LOG = logging.getLogger("pgha-control")
-LOCK = Path("/run/pgha-control.lock")
 FRESH_SECONDS = ANSWER_SECONDS + 10
 """A node takes no order that rests on older facts."""
 STARTED = "The switchover has started. It continues if this session ends."
@@ -37,7 +35,7 @@ STARTED = "The switchover has started. It continues if this session ends."
 class Survey:
     """The facts of all nodes, read now. This node answers in a thread, so it needs no service and may hang.
 
-    :param reserve: each node takes part in no other switchover until its channel is closed.
+    :param reserve: each node takes part in no other operation until its channel is closed.
     :ivar facts: empty for a node that has not answered in time.
     :ivar silent: why, for each such node.
     """
@@ -83,10 +81,10 @@ class Survey:
 
 def _coordinate(settings: Settings, request: dict[str, Any], report: Callable[[str], None]) -> dict[str, Any]:
     with contextlib.closing(Survey(settings, reserve=not request["check"])) as survey:
-        from . import switchover  # noqa: PLC0415
+        from . import operations, switchover  # noqa: PLC0415
 
         if survey.busy:
-            raise PghaError(f"Another switchover is in progress on {survey.busy[0]}. {UNCHANGED}", next_step="pgha why")
+            raise operations.busy(survey.busy[0])
         for reason in survey.silent.values():
             report(reason)
         plan = switchover.plan(settings, survey.facts, request)
@@ -113,14 +111,14 @@ def _coordinate(settings: Settings, request: dict[str, Any], report: Callable[[s
 
 
 def _take_part(channel: Channel, settings: Settings, *, reserve: bool) -> None:
-    from . import switchover  # noqa: PLC0415
+    from . import operations, switchover  # noqa: PLC0415
 
     if not reserve:
         channel.send(facts=switchover.facts(settings))
         return
-    with os.fdopen(os.open(LOCK, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as lock:
+    with contextlib.ExitStack() as stack:
         try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            stack.enter_context(file_lock(operations.LOCK, wait=False))
         except BlockingIOError:
             channel.send(facts={}, busy=True)
             return

@@ -15,16 +15,18 @@ from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.runner import run
+from ..model.cluster import ClusterState
 from ..model.config import ClusterConfig, Mode
 from ..node import config
-from ..node.managers.base import Manager, Switchover, manager_of, wait_until_redundant
-from ..node.state.snapshot import STANDBY
+from ..node.managers.base import manager_of
 from ..operations.reasons import refuse_operation
-from ..operations.switchover import ACCEPTABLE, Plan, plan_switchover
-from ..postgres.pooler import OPTIONS, Poolers
+from ..operations.switchover import Plan, plan_switchover, refuse_unknown_codes
+from ..postgres.pooler import Poolers
 from ..stacks.gather import gather
 from ..stacks.registry import stack_named
+from . import operations
 from .channel import WORK_SECONDS, Channel, Settings
+from .tasks import Order
 
 
 def facts(settings: Settings) -> dict[str, Any]:
@@ -34,64 +36,48 @@ def facts(settings: Settings) -> dict[str, Any]:
     return found
 
 
-def _poolers(settings: Settings, *, pause: bool) -> Poolers:
-    return Poolers(
-        [{**login, "port": login.get("port") or OPTIONS["port"]["default"]} for login in settings.poolers if pause]
-    )
+def cluster_of(settings: Settings, answers: Mapping[str, dict[str, Any]]) -> ClusterState:
+    """Return the state that the playbooks would make of these facts."""
+    stack = stack_named(settings.expected["stack"])
+    return stack.read_discovered(stack.discovered(answers), ClusterConfig(mode=Mode(settings.expected["mode"])))
+
+
+def _poolers(settings: Settings, *, pause: bool) -> list[dict[str, Any]]:
+    return settings.poolers if pause else []
 
 
 def plan(settings: Settings, answers: Mapping[str, dict[str, Any]], request: Mapping[str, Any]) -> Plan:
     """Judge the facts as the playbook does."""
-    if unknown := sorted(set(request["accept"]) - ACCEPTABLE):
-        raise PghaError(f"--accept does not know {unknown[0]}. The codes are {', '.join(sorted(ACCEPTABLE))}.")
+    refuse_unknown_codes(request["accept"], "--accept")
     if request["target"] not in ("", *settings.nodes):
         raise PghaError(f"There is no node {request['target']}. The database nodes are {', '.join(settings.nodes)}.")
-    stack = stack_named(settings.expected["stack"])
-    cluster = stack.read_discovered(stack.discovered(answers), ClusterConfig(mode=Mode(settings.expected["mode"])))
+    cluster = cluster_of(settings, answers)
     refuse_operation(cluster, request["target"])
     found = plan_switchover(cluster, request["target"], request["accept"], on_node=True)
     if request.get("primary", found.primary) != found.primary:
         raise PghaError(f"{found.primary} has become the primary in the meantime. {UNCHANGED}", next_step="pgha why")
     if found.needed and request["check"]:
-        _poolers(settings, pause=request["pause"]).checked()
+        Poolers.of(_poolers(settings, pause=request["pause"])).checked()
     return found
 
 
 def run_side(channel: Channel, settings: Settings, order: Mapping[str, Any]) -> None:
     """Hand over or take over, whatever becomes of the coordinator."""
     node, poolers = config.load(), _poolers(settings, pause=order["pause"])
-    vips = [
-        {"resource": f"{kind}-address", "ip": vip["address"], "prefix": int(vip["prefix"])}
-        for kind in ("write", "replication")
-        if (vip := settings.vips.get(kind))
-    ]
     manager = manager_of(node)
-    switchover = Switchover(
-        order["primary"], order["target"], poolers, vips, settings.password_file, lambda line: channel.send(line=line)
+    switchover = Order(order["primary"], order["target"], poolers, settings.vips).switchover(
+        lambda line: channel.send(line=line)
     )
-    config.SWITCHOVER.parent.mkdir(exist_ok=True)
-    config.SWITCHOVER.touch()
     channel.send()
-    try:
-        if node.name == switchover.primary:
-            manager.hand_over(switchover)
-            wait_until_redundant(manager, switchover.target, STANDBY if node.streaming else "")
-            channel.send()
-        else:
-            _take_over(channel, manager, switchover)
-    finally:
-        config.SWITCHOVER.unlink(missing_ok=True)
-
-
-def _take_over(channel: Channel, manager: Manager, switchover: Switchover) -> None:
-    try:
-        manager.take_over(switchover)
+    if node.name == switchover.primary:
+        operations.hand_over(node, manager, switchover)
         channel.send()
-    except PghaError as error:
-        logging.getLogger("pgha-control").warning("%s", failure := f"{switchover.target}: {error.as_result()['msg']}")
+        return
+    with operations.take_over(manager, switchover) as error:
+        failure = f"{switchover.target}: {error.as_result()['msg']}" if error else ""
+        if failure:
+            logging.getLogger("pgha-control").warning("%s", failure)
         channel.send(failure=failure)
-    finally:
         # The channel ends when the primary's side has ended or died, or the coordinator has.
         with contextlib.suppress(PghaError):
             channel.receive(WORK_SECONDS)
-        switchover.poolers.resume()

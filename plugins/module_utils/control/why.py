@@ -9,17 +9,17 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
-from ..model.cluster import ClusterState, NodeState
-from ..model.codes import Code
+from ..model.cluster import ClusterState, Evidence, NodeState
 from ..model.findings import actions
 from ..model.manager import Commits, Lockout
+from ..node.state.verdict import COMMAND
 from ..stacks.registry import read_observed, stack_named
 from ..status.report import assess
 from .channel import Settings
 
-PLAYBOOK = "ansible-playbook -i <inventory> pgha.cluster."
 _COMMITS = {
     Commits.ALL: "it has every acknowledged commit",
     Commits.QUORUM: "together with the other standbys it has every acknowledged commit",
@@ -64,14 +64,15 @@ def explain(settings: Settings, facts: Mapping[str, dict[str, Any]], silent: Map
     :param silent: why a node has not reported its facts.
     """
     servers = stack_named(settings.expected["stack"]).observed(facts)
-    status = assess(read_observed(servers, {**settings.expected, "command": PLAYBOOK}))
+    state = read_observed(servers, {**settings.expected, "command": COMMAND})
+    # No fence device was queried, which can take minutes.
+    status = assess(replace(state, uncollected=frozenset({Evidence.FENCE_DEVICES})))
     cluster, primary = status.cluster, status.primary.name if status.primary else ""
     (node,) = (node for node in cluster.nodes if node.name == settings.name)
     reasons = list(_reasons(cluster, node, primary)) if node.reached else []
     if decision := facts[node.name].get("crm", {}).get("decision"):
         reasons.append(f"{cluster.advice.manager} has decided: {decision['text']}")
-    # No fence device was queried, which can take minutes.
-    findings = [finding for finding in status.findings if finding.code is not Code.FENCING_NOT_VERIFIED]
+    findings = status.findings
     return {
         "name": node.name,
         "role": node.role.value,

@@ -31,6 +31,9 @@ HELP = {
     "status": "show the state of this node and the cluster",
     "why": "explain the role of this node, what the cluster waits for, and the next command",
     "switchover": "make a standby the primary, without losing a commit",
+    "failover": "make this node the primary, when the cluster does not do that by itself",
+    "rebuild": "make this node a standby of the primary again; data that only it has is kept aside",
+    "forget": "give up this node's term and role in pgha-agent, so that the peer can be the primary; the data is kept",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "events": "list the latest events that this node has recorded",
     "pause": "suspend automatic failover and rejoin",
@@ -52,7 +55,7 @@ def count(text: str) -> int:
 
 def parser() -> argparse.ArgumentParser:
     """Return the argument parser."""
-    top = argparse.ArgumentParser(prog="pgha", description="The state of this node of a pgha.cluster cluster.")
+    top = argparse.ArgumentParser(prog="pgha", description="Shows and operates this node of a pgha.cluster cluster.")
     verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
     commands = {name: verbs.add_parser(name, help=text) for name, text in HELP.items()}
     for name in ("status", "why", "events"):
@@ -70,9 +73,29 @@ def parser() -> argparse.ArgumentParser:
         metavar="CODES",
         help="accept these side effects, as a refusal names them",
     )
-    add("--check", action="store_true", help="only check the preconditions")
     add("--no-pause", action="store_true", help="do not pause PgBouncer")
-    add("-y", "--yes", action="store_true", help="do not ask for confirmation")
+    add = commands["failover"].add_argument
+    add(
+        "--accept-loss",
+        default="",
+        metavar="NODE",
+        help="this node, to accept losing commits that it lacks",
+    )
+    add(
+        "--peer-is-off",
+        action="store_true",
+        help="skip pgha-agent's fencing: you know that the peer is off",
+    )
+    commands["rebuild"].add_argument(
+        "--how",
+        choices=("cheapest", "clone", "backup"),
+        default="cheapest",
+        help="rewind if that is safe, copy all data from the primary, or restore it from the backup repository",
+    )
+    commands["forget"].add_argument("--stop", action="store_true", help="also if it is a running primary, which stops")
+    for name in ("switchover", "failover", "rebuild"):
+        commands[name].add_argument("--check", action="store_true", help="only check the preconditions")
+        commands[name].add_argument("-y", "--yes", action="store_true", help="do not ask for confirmation")
     return top
 
 
@@ -108,12 +131,19 @@ def _run_as_root(options: argparse.Namespace, node: config.NodeConfig, published
         from .managers.base import manager_of  # noqa: PLC0415
 
         return manager_of(node).set_paused(options.verb == "pause")
+    if options.verb == "forget":
+        from .managers.agent import AgentManager  # noqa: PLC0415
+
+        if not node.agent:
+            raise PghaError("Only pgha-agent has a term to forget, and this cluster does not use it.")
+        AgentManager(node).forget_term(stop=options.stop)
+        return f"{node.name} has given up its term and its role."
     from ..control import channel, commands  # noqa: PLC0415
 
     if options.verb == "why":
         commands.why(options, channel.Settings.load(), observed=snapshot.read(time.monotonic(), published) is not None)
     else:
-        commands.switchover(options, channel.Settings.load())
+        getattr(commands, options.verb)(options, channel.Settings.load())
     return ""
 
 
@@ -147,7 +177,7 @@ def main(
         # For Nagios, the 2 of a usage error would mean CRITICAL.
         return UNKNOWN if checking and ended.code else int(ended.code or 0)
     except KeyboardInterrupt:
-        status, text = FAILED, "Interrupted. A switchover that has started continues: run 'pgha why'."
+        status, text = FAILED, "Interrupted. An operation that has started continues: run 'pgha why'."
     except PghaError as error:
         status, text = (UNKNOWN, f"PGHA UNKNOWN - {error}") if checking else (FAILED, error.as_result()["msg"])
     (sys.stdout if checking or not status else sys.stderr).write(text and text + "\n")

@@ -13,13 +13,17 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Condition, Role
 from ..model.wal import Copy, divergence, divergence_point, lacks, lsn_text, newest, positions, refutes_record
-from .reasons import no_such_node
+from ..stacks.registry import read_discovered
+from .reasons import SEE_STATUS, no_such_node
 
 LOSS_ACCEPTED = "loss_accepted"
 
@@ -33,7 +37,7 @@ def _hangs(name: str) -> str:
     return f"PostgreSQL on {name} is running but does not report its role; stop it first."
 
 
-def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
+def _cannot_write(cluster: ClusterState, other: NodeState, *, seen_off: bool) -> Reason:
     name = other.name
     if other.is_primary:
         return unsafe("primary_exists", f"{name} accepts writes: there is nothing to fail over from.")
@@ -43,6 +47,8 @@ def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
         return safe("takes_no_writes", f"{name} is reachable and accepts no writes ({other.role}).")
     if other.member.membership is Membership.OFFLINE:
         return safe("proven_off", f"the cluster reports {name} as offline: {cluster.advice.offline_means}.")
+    if seen_off:
+        return safe("seen_off", f"{name} is unreachable, and you have verified that it is off.")
     if other.member.fenced_before_promotion:
         return safe(
             "to_be_proven",
@@ -158,15 +164,47 @@ def _target(cluster: ClusterState, target: NodeState, accepted: str) -> Reason:
     return (_by_wal(target, copy, others, accepted) if copy else None) or _by_record(target, others, accepted)
 
 
-def failover_verdict(cluster: ClusterState, target: str, accepted: str) -> Verdict:
+def failover_verdict(cluster: ClusterState, target: str, accepted: str, *, peer_is_off: bool = False) -> Verdict:
     """Decide whether the target may be promoted, with every reason.
 
     :param accepted: the node for which the operator has accepted the loss of commits.
+    :param peer_is_off: the operator has verified that the unreachable node is off.
     """
     node = cluster.node(target)
     if node is None:
         return judge([no_such_node(cluster, target)])
-    reasons = [*(_cannot_write(cluster, other) for other in cluster.others(target)), _target(cluster, node, accepted)]
+    reasons = [_cannot_write(cluster, other, seen_off=peer_is_off) for other in cluster.others(target)]
+    reasons.append(_target(cluster, node, accepted))
     if not cluster.manager.quorum and cluster.capabilities.failover_needs_quorum:
         reasons.append(unknown("no_quorum", "The reachable nodes have no quorum: the cluster starts nothing."))
     return judge(reasons)
+
+
+def plan_failover(
+    cluster: ClusterState, target: str, accepted: str, *, peer_is_off: bool = False, on_node: bool = False
+) -> Result:
+    """Return the reasons as ``lines``, and whether the promotion ``may_lose_commits``.
+
+    :param on_node: the advice is for the command ``pgha``, and not for the playbook.
+    :raises PghaError: it is refused.
+    """
+    verdict = failover_verdict(cluster, target, accepted, peer_is_off=peer_is_off)
+    if verdict.blocks:
+        first, option = ("pgha why", "--accept-loss ") if on_node else (SEE_STATUS, "-e pgha_accept_loss=")
+        reasons = " ".join(reason.message for reason in verdict.reasons)
+        raise PghaError(
+            "The failover is refused: " + (reasons.replace("-e pgha_target=", "run this on ") if on_node else reasons),
+            expected="no other node that could accept a write, and a target with every acknowledged commit",
+            next_step=f"{first}. Only if the missing commits cannot be recovered, add: {option}{target or '<node>'}",
+        )
+    lossy = any(reason.code == LOSS_ACCEPTED for reason in verdict.reasons)
+    lines = [reason.message for reason in verdict.reasons]
+    if lossy:
+        lines.append("Logical subscriptions, if there are any, are disabled and have to be resynchronised.")
+    return {"lines": [*lines, f"{target} becomes primary."], "may_lose_commits": lossy}
+
+
+@reads
+def check(servers: list[dict[str, Any]], target: str, accept_loss: str = "") -> Result:
+    """Check the preconditions of failover.yml."""
+    return plan_failover(read_discovered(servers), target, accept_loss)

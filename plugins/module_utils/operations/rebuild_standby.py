@@ -11,11 +11,20 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from typing import Any, Literal
+
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
+from ..inventory.postgresql.parsing import NO_RATE, clone_rate
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Role
-from .reasons import no_such_node
+from ..stacks.registry import read_discovered
+from .reasons import NAME_TARGET, knows_standby_clusters, no_such_node
+from .standby_cluster import to_rebuild
+
+How = Literal["cheapest", "clone", "backup"]
 
 
 def _never_deployed(node: NodeState) -> bool:
@@ -71,3 +80,55 @@ def has_shared_disk(cluster: ClusterState) -> bool:
 def needed(node: NodeState) -> bool:
     """Return False for a node that already streams from the primary as a verified member."""
     return not (node.is_working_standby and node.member.verified)
+
+
+def _plan(node: NodeState, *, clone: bool) -> str:
+    differing = node.replication.differing_bytes
+    if differing and not clone:
+        return f"{differing} bytes of the disk of {node.name} differ, and are replaced by the primary's."
+    if clone or needed(node):
+        return f"{node.name} becomes a standby again; data that only it has is kept aside."
+    return f"{node.name} is already streaming from the primary."
+
+
+def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = NAME_TARGET) -> Result:
+    """Return the ``targets`` and the reasons as ``lines``. On a standby cluster, the result also has ``follows``.
+
+    :raises PghaError: it is refused.
+    """
+    clone = how != "cheapest"
+    if cluster.follows:
+        targets = to_rebuild(cluster, target)
+        lines = [f"{name} follows the source again; data that only it has is kept aside." for name in targets]
+        return {"targets": targets, "follows": True, "lines": lines or ["Every node streams."]}
+    if how == "backup" and not (cluster.capabilities.streaming and any(one.backup for one in cluster.nodes)):
+        raise PghaError("A rebuild from a backup needs pgha_backup and streaming replication. Nothing was changed.")
+    if has_shared_disk(cluster):
+        line = "The nodes share one disk: there is no copy of it, and nothing to rebuild."
+        return {"targets": [], "lines": [line]}
+    targets = chosen(cluster, target)
+    reasons = dict.fromkeys(reason for name in targets for reason in rebuild_verdict(cluster, name).reasons)
+    nothing = safe(
+        "none_needed", "Every reachable node is the primary, is streaming from it, or is still replaying WAL."
+    )
+    verdict = judge(reasons or [nothing])
+    if verdict.blocks:
+        raise PghaError(
+            "The rebuild is refused: " + " ".join(reason.message for reason in verdict.reasons),
+            expected="one primary, and another reachable node to rebuild",
+            next_step=next_step,
+        )
+    nodes = [node for node in cluster.nodes if node.name in targets]
+    return {
+        "targets": [node.name for node in nodes if clone or needed(node)],
+        "lines": [*(reason.message for reason in verdict.reasons), *(_plan(node, clone=clone) for node in nodes)],
+    }
+
+
+@reads
+@knows_standby_clusters
+def check(servers: list[dict[str, Any]], target: str = "", how: How = "cheapest", max_rate: int = 0) -> Result:
+    """Check the preconditions of rebuild_standby.yml."""
+    if clone_rate(max_rate) is None:
+        raise PghaError(f"pgha_clone_max_rate: {max_rate} {NO_RATE}.")
+    return plan_rebuild(read_discovered(servers), target, how)

@@ -15,12 +15,26 @@ from __future__ import annotations
 import enum
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
+from typing import Any
 
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..migrations.lower_limits import lowered_by_restart
 from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig, Mode
+from ..stacks.registry import read_discovered
 from .reasons import no_postgresql
-from .switchover import ACCEPTABLE, NOT_READY, apply_acceptance, choose, interrupted_backup, switchover_verdict
+from .switchover import (
+    ACCEPTABLE,
+    NOT_READY,
+    apply_acceptance,
+    choose,
+    interrupted_backup,
+    refusal,
+    refuse_unknown_codes,
+    switchover_verdict,
+)
 
 _SWITCHOVER_ONLY = ("not_synchronous", "much_to_replay", "backup_running")
 
@@ -176,3 +190,57 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         in_place,
         first,
     )
+
+
+def _lines(order: Order, restarts: str) -> list[str]:
+    if not order.needed:
+        return [reason.message for reason in order.verdict.reasons]
+    lines = [f"{name} {restarts} as a standby." for name in order.first]
+    if order.in_place:
+        lines.append(f"{order.in_place} restarts as the primary, to lower a limit. Clients are disconnected.")
+    lines += [f"{name} {restarts} as a standby." for name in order.standbys]
+    if order.primary:
+        lines += [
+            f"A standby takes over from {order.primary} (currently {order.target}).",
+            f"{order.primary} then {restarts} as a standby.",
+        ]
+    return lines + [f"{name} reboots." for name in order.hosts]
+
+
+@reads
+def check(
+    servers: list[dict[str, Any]],
+    *,
+    which: Scope = Scope.PENDING,
+    hosts: dict[str, dict[str, Any]] | None = None,
+    proxies: Sequence[str] = (),
+    target: str = "",
+    mode: Mode = Mode.SYNC,
+    accept: Sequence[str] = (),
+) -> Result:
+    """Check the preconditions of rolling_restart.yml, and return the order of the hosts.
+
+    :param hosts: what was read of each host before a reboot; empty for one that is unreachable.
+    """
+    refuse_unknown_codes(accept, "pgha_accept")
+    if target:
+        raise PghaError(
+            f"pgha_target ({target}) does not apply to this playbook: it restarts every node that needs it, "
+            "the primary last, and chooses the new primary itself.",
+            next_step="run it without pgha_target",
+        )
+    cluster = read_discovered(servers, ClusterConfig(mode=mode))
+    read = [Host(name, bool(facts), name in proxies, **facts) for name, facts in (hosts or {}).items()]
+    order = restart_order(cluster, which, accept, read if which.reboots else ())
+    if order.verdict.blocks:
+        raise refusal("restart", order.verdict.reasons)
+    return {
+        "needed": order.needed,
+        "standbys": list(order.standbys),
+        "primary": order.primary,
+        "target": order.target,
+        "hosts": list(order.hosts),
+        "in_place": order.in_place,
+        "first": list(order.first),
+        "lines": _lines(order, "reboots" if which.reboots else "restarts"),
+    }

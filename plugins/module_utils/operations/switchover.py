@@ -11,17 +11,20 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from typing import Any
 
+from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
-from ..model.config import Mode
+from ..model.config import ClusterConfig, Mode
 from ..model.manager import Membership
 from ..model.rehearsal import Obstacle
 from ..model.service import Role
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
+from ..stacks.registry import read_discovered
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0
@@ -232,3 +235,18 @@ def plan_switchover(cluster: ClusterState, target: str, accepted: Collection[str
     return Plan(
         True, primary, target, [*(reason.message for reason in reasons), f"{target} takes over from {primary}."]
     )
+
+
+def refuse_unknown_codes(accepted: Collection[str], option: str) -> None:
+    """Refuse a side effect that a switchover does not know."""
+    if unknown_codes := sorted(set(accepted) - ACCEPTABLE):
+        raise PghaError(f"{option} does not know {unknown_codes[0]}. The codes are {', '.join(sorted(ACCEPTABLE))}.")
+
+
+@reads
+def check(
+    servers: list[dict[str, Any]], target: str = "", mode: Mode = Mode.SYNC, accept: Sequence[str] = ()
+) -> Result:
+    """Check the preconditions of switchover.yml."""
+    refuse_unknown_codes(accept, "pgha_accept")
+    return vars(plan_switchover(read_discovered(servers, ClusterConfig(mode=mode)), target, accept))

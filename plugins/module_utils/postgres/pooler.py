@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from ..common.calls import Result, acts
 from ..common.errors import PghaError
 from ..common.wait import listens, wait_until
 from .gateway import SUPERUSER, PoolerConsole, Session
@@ -38,6 +39,8 @@ OPTIONS: dict[str, Any] = {
 }
 """The argument spec of one instance."""
 UPSTREAM_SECONDS = 5.0
+RESTART_SECONDS = 30.0
+"""HAProxy finds a restarted primary only once the health service has started too."""
 PAUSE_SECONDS = 5.0
 """How long running transactions may take to finish. Clients of an already paused pool wait just as long."""
 
@@ -59,6 +62,11 @@ class Poolers:
     logins: Sequence[Mapping[str, Any]]
     connect: Callable[..., SqlSession] = PoolerConsole
     listens: Callable[[str, int], bool] = listens
+
+    @classmethod
+    def of(cls, logins: Sequence[Mapping[str, Any]]) -> Poolers:
+        """Read the value of ``pgha_config.all_poolers``."""
+        return cls([{**login, "port": int(login.get("port") or OPTIONS["port"]["default"])} for login in logins])
 
     @contextmanager
     def _console(self, login: Mapping[str, Any], **overrides: Any) -> Iterator[SqlSession]:
@@ -135,3 +143,17 @@ class Poolers:
                     wait_until(partial(self._leads_to_primary, login), deadline, "it leads to the primary", 0.02)
             with suppress(PghaError), self._console(login) as console:
                 console.ask("RESUME")
+
+
+@acts
+def pause(poolers: list[dict[str, Any]]) -> Result:
+    """Pause all pools for a restart of the primary."""
+    Poolers.of(poolers).checked().pause()
+    return {"changed": True}
+
+
+@acts
+def resume(poolers: list[dict[str, Any]]) -> Result:
+    """Resume them after it."""
+    Poolers.of(poolers).resume(RESTART_SECONDS)
+    return {"changed": True}

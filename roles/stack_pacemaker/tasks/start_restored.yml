@@ -1,12 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on all nodes, after `halt`. `pgha_restored` is true on the one with the restored data.
-- name: Read the current primary
-  pgha.cluster.crm_info:
-  register: __stack_pacemaker_restored
-
-- name: Promote the node
-  ansible.builtin.include_tasks: failover.yml
-  vars:
-    __stack_pacemaker_recovered: true
-  when: pgha_restored and inventory_hostname not in __stack_pacemaker_restored.promoted
+# Runs on all nodes, after a halt. `pgha_restored` is true on the one with the restored data.
+- name: Let the cluster manager start the restored data
+  pgha.cluster._node:
+    call: control.tasks.resume
+    with: {restored: "{{ pgha_restored }}", limits: "{{ __pgha_limits | default({}) }}"}

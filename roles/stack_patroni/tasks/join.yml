@@ -8,8 +8,9 @@
     public: false
 
 - name: Wait for a primary
-  pgha.cluster.patroni_wait:
-    until: leader
+  pgha.cluster._node:
+    call: patroni.waiting.wait
+    with: {until: leader}
   register: __stack_patroni_leader
 
 - name: Set up the primary

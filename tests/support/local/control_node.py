@@ -41,7 +41,8 @@ def main(directory: Path, name: str, arguments: list[str]) -> int:
     channel, config, service = load("control.channel"), load("node.config"), load("control.service")
     settings, node = channel.Settings.load(directory / f"{name}.control"), directory / f"{name}.node"
     channel.Settings.load = lambda: settings
-    service.LOCK, config.SWITCHOVER = directory / f"{name}.lock", directory / f"{name}.switching"
+    load("control.jobs").DIRECTORY = directory / f"{name}.jobs"
+    load("control.operations").LOCK, config.SWITCHOVER = directory / f"{name}.lock", directory / f"{name}.switching"
     if arguments[:1] != ["switchover"]:
         load("stacks.managers").look = lambda *_arguments: (report(directory, name), None, None)
     if arguments:
@@ -57,6 +58,7 @@ def main(directory: Path, name: str, arguments: list[str]) -> int:
 
     view = SimpleNamespace(primary="n2", candidates=["primary"], role="standby")
     manager = SimpleNamespace(hand_over=hand_over, take_over=lambda _switchover: None, read=lambda: (view, None))
+    manager.wait_until_admitted = lambda _standby: None
     load("control.switchover").manager_of, config.load = lambda _node: manager, functools.partial(config.load, node)
     return service.main([])
 

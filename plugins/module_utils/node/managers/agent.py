@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -26,52 +26,14 @@ from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
-from ..state.snapshot import PRIMARY, STANDBY, ManagerView
-from .base import Manager, Switchover, shut_down, systemctl
+from ..state.snapshot import PRIMARY, ManagerView
+from .agent_view import situation_of, view_of
+from .base import Manager, Report, Switchover, shut_down, systemctl, wait_for, wait_while_replaying
 
-PAUSED_SECONDS, SWITCHOVER_SECONDS = 100.0, 900.0
-_FENCING = {"off": "fenced", "failed": "failed"}
-
-
-def _heard(status: Mapping[str, Any]) -> Mapping[str, Any]:
-    return (status["peer_state"]["heard"] or {}) if status["peer_state"]["fresh"] else {}
-
-
-def view_of(status: Mapping[str, Any]) -> ManagerView:
-    """Convert the agent's status."""
-    name, peer, heard = status["name"], status["peer"], _heard(status)
-    peer_is_primary = heard.get("role") == heard.get("postgres") == PRIMARY and not heard.get("offered")
-    standby = status["role"] == STANDBY
-    sickness = (status["peer_state"]["heard"] or {}).get("sickness")
-    absent = "offline" if facts.cannot_commit(status) else "lost"
-    return ManagerView(
-        running=True,
-        quorum=bool(heard) or status["arbiter"] != "silent",
-        paused=bool(status["paused"] or heard.get("paused")),
-        switchover=status["wanted"] == "switchover" or bool(heard.get("switchover")),
-        planned=bool(status.get("switched_over")),
-        primary=name if status["write"] else peer if peer_is_primary else "",
-        role=PRIMARY if status["write"] else STANDBY if standby else "",
-        synchronous=standby and bool(status["eligible"]),
-        candidates=[name if standby else peer] if status["redundant"] else [],
-        members={name: "online", peer: "online" if heard else absent},
-        fencing={peer: _FENCING[status["fenced"]]} if status["fenced"] in _FENCING else {},
-        etcd=(status.get("etcd") or {}).get("members", {}),
-        sick={peer: sickness} if sickness and not heard else {},
-    )
-
-
-def situation_of(status: Mapping[str, Any]) -> Situation:
-    """Return whether this node is a former primary that may rejoin. The agent has stored the proof."""
-    if status["role"] != "out" or not status.get("was_primary"):
-        return Situation()
-    view, obstacle = view_of(status), ""
-    if view.paused:
-        obstacle = "pgha-agent is paused"
-    elif not view.primary or _heard(status).get("reign") != status["reign"]:
-        obstacle = "there is no primary to stream from"
-    doubt = "the primary was promoted by the operator, so only this node may have some acknowledged commits"
-    return Situation(needed=True, doubt="" if status.get("may_rejoin") else doubt, obstacle=obstacle)
+UNIT = "pgha-agent.service"
+PAUSED_SECONDS, SWITCHOVER_SECONDS, FAILOVER_SECONDS = 100.0, 900.0, 60.0
+JOIN_SECONDS = 10.0
+"""An agent that has just started has no heartbeat from the primary yet."""
 
 
 @contextlib.contextmanager
@@ -85,14 +47,23 @@ def _agent_errors() -> Iterator[None]:
 class AgentManager(Manager):
     """Implements :class:`.base.Manager` over the agent's control socket."""
 
-    idle_seconds = 1.0
+    idle_seconds, wait_seconds = 1.0, 180.0
 
     def __init__(self, config: NodeConfig, run_directory: str = client.RUN_DIRECTORY) -> None:
         self._config, self._run_directory = config, run_directory
 
-    def _ask(self, verb: str) -> dict[str, Any]:
+    def _ask(self, verb: str, **more: object) -> dict[str, Any]:
         with _agent_errors():
-            return client.ask(self._run_directory, verb)
+            return client.ask(self._run_directory, verb, **more)
+
+    def _wait_until_it_responds(self) -> None:
+        step = "journalctl -u pgha-agent"
+        wait_for(lambda: bool(self._ask("status")), self.wait_seconds, "pgha-agent does not respond", step)
+
+    def _track(self, verb: str, seconds: float, report: Report, **more: object) -> bool:
+        tracker = OperationTracker(functools.partial(client.ask, self._run_directory), report)
+        with _agent_errors():
+            return tracker.track(verb, seconds, **more) == DONE
 
     def hint(self) -> object:
         """A query is cheap enough."""
@@ -115,25 +86,102 @@ class AgentManager(Manager):
         self._ask(verb)
         return f"pgha-agent on this node is {verb}d. Each node has its own: run 'pgha {verb}' on the other node too."
 
-    def leave(self) -> None:
-        """The agent does not start a node that is out. Its verb ``leave`` would discard the proof."""
+    def leave(self, *, automatic: bool) -> None:
+        """A former primary is already out, and the request would discard the proof that it may rejoin."""
+        if not automatic:
+            self._wait_until_it_responds()
+            self._ask("leave")
+            systemctl("stop", self._config.instance.unit)
 
     def join(self) -> None:
         """Make this node a standby in the primary's term."""
+        with contextlib.suppress(PghaError):
+            wait_for(lambda: bool(self.read()[0].primary), JOIN_SECONDS, "there is no primary")
         self._ask("join")
+
+    def wait_until_admitted(self, standby: str) -> None:
+        """Wait until it is synchronous."""
+
+        def admitted() -> bool:
+            members = facts.view_of(self._ask("status")).members
+            return any(member.name == standby and member.streaming and member.has_all_commits for member in members)
+
+        wait_for(admitted, self.wait_seconds, f"{standby} is not the synchronous standby")
+
+    def wait_for_primary(self) -> str:
+        """The agent sees the role of its PostgreSQL only once its database role exists."""
+
+        def promoted() -> str:
+            return next((member.name for member in facts.view_of(self._ask("status")).members if member.promoted), "")
+
+        wait_for(lambda: bool(promoted()), self.wait_seconds, "pgha-agent has promoted no node")
+        return promoted()
 
     def hand_over(self, switchover: Switchover) -> None:
         """The agent begins with a checkpoint, which may take minutes. Paused clients must not wait for that."""
         poolers = switchover.poolers.checked()
         if poolers.logins:
             checkpoints(self._config.instance.login())
-        tracker = OperationTracker(functools.partial(client.ask, self._run_directory), switchover.report)
-        with poolers.paused(), _agent_errors():
-            if tracker.track("switchover", PAUSED_SECONDS if poolers.logins else SWITCHOVER_SECONDS) != DONE:
+        seconds = PAUSED_SECONDS if poolers.logins else SWITCHOVER_SECONDS
+        with poolers.paused():
+            if not self._track("switchover", seconds, switchover.report):
                 raise PghaError("pgha-agent has aborted the switchover.", next_step="pgha why")
 
     def take_over(self, switchover: Switchover) -> None:
         """The two agents arrange that."""
+
+    def force_promote(self, report: Report, *, peer_is_off: bool = False) -> None:
+        """If there is a fence device, the agent still uses it to confirm that the peer is off."""
+        term = self._ask("status")["reign"]
+        if self._track("failover", FAILOVER_SECONDS, report, seen_off=peer_is_off):
+            return
+        status = self._ask("status")
+        if status["role"] != PRIMARY or status["reign"] == term:
+            raise PghaError("pgha-agent has aborted the failover.", next_step="pgha why")
+        report("The promotion has begun, and ends when the received WAL is replayed.")
+        wait_while_replaying(self._config, patience=10)
+        wait_for(lambda: bool(self._ask("status")["write"]), self.wait_seconds, "this node accepts no writes")
+
+    def forget_term(self, *, stop: bool) -> None:
+        """Give up this node's term and role, so that the peer can be the primary.
+
+        :param stop: also on a running primary.
+        """
+        self._ask("forget", stop=stop)
+
+    def stop_standby(self, *, whole_node: bool) -> None:
+        """The pause outlasts a reboot, and the status reports it."""
+        self._ask("pause", standby=True)
+        systemctl("stop", self._config.instance.unit)
+
+    def start_standby(self) -> None:
+        """The agent then starts PostgreSQL."""
+        self._wait_until_it_responds()
+        self._ask("resume")
+
+    def suspend(self) -> None:
+        """Pause the agent, which an interrupted :meth:`halt` may have left stopped."""
+        systemctl("start", UNIT)
+        self._wait_until_it_responds()
+        self._ask("pause")
+
+    def halt(self) -> None:
+        """Restart the agent without its term and role."""
+        systemctl("stop", self._config.instance.unit)
+        systemctl("stop", UNIT)
+        records.remove(STATE / "record.json")
+        systemctl("start", UNIT)
+
+    def resume(self, *, restored: bool) -> None:
+        """The first term makes this node the primary."""
+        self._wait_until_it_responds()
+        if restored and not self._ask("status")["reign"]:
+            self._ask("init")
+        self._ask("resume")
+
+    def forget(self, node: str) -> None:
+        """The preconditions refuse that."""
+        raise PghaError("pgha-agent needs exactly two nodes.")
 
     def restart_primary(self) -> None:
         """The agent is paused meanwhile, because it would hand over."""
@@ -156,23 +204,15 @@ class AgentManager(Manager):
         try:
             self._ask("leave")
         except PghaError:
-            systemctl("stop", "pgha-agent.service")
+            systemctl("stop", UNIT)
             records.remove(STATE / "record.json")
         shut_down(self._config.instance.data)
 
     def stopped(self, unit: str) -> None:
         """The unit's stop command would hit the next postmaster. The restarted agent removes the VIPs."""
-        systemctl("start", "--no-block", "pgha-agent.service")
+        systemctl("start", "--no-block", UNIT)
         systemctl("stop", unit)
 
     def begin(self) -> None:
         """Begin the first term."""
-
-        def begun() -> bool:
-            with contextlib.suppress(PghaError):
-                if not self._ask("status")["reign"]:
-                    self._ask("init")
-                return not self._ask("resume")["paused"]
-            return False
-
-        wait_until(begun, time.monotonic() + 30, "pgha-agent has begun its first term", 0.1)
+        self.resume(restored=True)

@@ -18,7 +18,7 @@ from ...common.files import file_lock
 from ...common.unknown import Unknown
 from ...runtime import records
 from ..config import STATE_DIRECTORY
-from .plan import Ledger
+from .plan import HELD, Ledger
 
 
 class LedgerFile:
@@ -47,6 +47,12 @@ class LedgerFile:
         with contextlib.suppress(BlockingIOError), self.locked(wait=False):
             return False
         return True
+
+    def hold(self) -> None:
+        """Wait for a run that is in progress, and prevent another until the node works again."""
+        if self._path.parent.is_dir():
+            with self.locked():
+                self.write(0, HELD)
 
     def clear(self) -> None:
         """Forget the attempts, unless a run is in progress."""

@@ -23,7 +23,7 @@ WAITING = "waiting"
 """It needs the operator."""
 DONE = "done"
 HELD = "held"
-"""rebuild_standby.yml has taken over."""
+"""A rebuild or a restore has taken over."""
 
 DELAYS = (0.0, 10.0, 30.0, 120.0, 600.0)
 """The seconds before each attempt. An attempt costs the primary a checkpoint and a copy, so there are no more."""

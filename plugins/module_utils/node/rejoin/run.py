@@ -12,7 +12,7 @@ import logging
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
-from typing import Any
+from typing import Any, TypeVar
 
 from ...common.errors import PghaError, one_line
 from ...common.system.users import as_owner
@@ -23,7 +23,16 @@ from . import data, plan
 from .ledger import LedgerFile
 
 LOG = data.LOG
+Outcome = TypeVar("Outcome")
 Step = Callable[[Mapping[str, Any]], str]
+
+
+def replace_data(manager: Manager, copy: Callable[[], Outcome], *, automatic: bool) -> Outcome:
+    """Leave, copy, join. After an interruption PostgreSQL is not started, and the next run repeats each step (S2)."""
+    manager.leave(automatic=automatic)
+    outcome = copy()
+    manager.join()
+    return outcome
 
 
 def attempt(
@@ -49,9 +58,7 @@ def attempt(
             # Counted first, so that a node that crashes during each attempt reaches the limit too.
             attempts += 1
             ledger.write(attempts, plan.RUNNING, needed)
-            manager.leave()
-            done = execute(data.converge, given)
-            manager.join()
+            done = replace_data(manager, lambda: execute(data.converge, given), automatic=True)
         except data.NeedsOperatorError as error:
             ledger.write(attempts, plan.WAITING, error.message)
         except (PghaError, OSError, BrokenExecutor) as error:

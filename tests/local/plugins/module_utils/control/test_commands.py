@@ -55,7 +55,7 @@ class Pair:
         name, place = server.name, {"data_directory": str(server.data), "bin_directory": str(server.bin)}
         place |= {"socket_directory": str(self.directory), "port": server.port, "owner": "postgres"}
         facts = dict.fromkeys(("unit", "drbd", "shared_disk", "fence_devices"))
-        settings = {"name": name, "key": key, "port": self.port, "nodes": NODES, "vips": {}, "password_file": ""}
+        settings = {"name": name, "key": key, "port": self.port, "nodes": NODES, "vips": {}}
         settings["facts"] = {**facts, "name": name, "manager": "agent", "postgres": place}
         settings["expected"] = {**EXPECTED, "accept_split_brain": False}
         settings["poolers"] = [{"host": str(self.directory), "user": "postgres", "password": "x"}]
@@ -145,7 +145,7 @@ def test_it_outlives_its_session_and_excludes_a_second_one(pair):
     with pair.start("switchover -y", "primary") as process:
         line_with(process, "paused by")
         process.kill()
-    assert "Another switchover" in pair.pgha("switchover -y", 1) and pair.paused()
+    assert "Another operation" in pair.pgha("switchover -y", 1) and pair.paused()
     (pair.directory / "hold").unlink()
     wait_until(lambda: pair.promoted() and not pair.paused(), 30, "it has completed")
 

@@ -8,16 +8,16 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.control import commands, service, switchover
+from ansible_collections.pgha.cluster.plugins.module_utils.control import commands, operations, service, switchover
 from ansible_collections.pgha.cluster.plugins.module_utils.control.channel import Channel, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.node.cli import parser
 
-SETTINGS = Settings("n1", "key", 0, {"n1": []}, {}, {"stack": "vote", "mode": "sync"}, [], {}, "")
+SETTINGS = Settings("n1", "key", 0, {"n1": []}, {}, {"stack": "vote", "mode": "sync"}, [], {})
 
 
 @pytest.fixture(name="call")
 def _call(monkeypatch, tmp_path):
-    monkeypatch.setattr(service, "LOCK", tmp_path / "lock")
+    monkeypatch.setattr(operations, "LOCK", tmp_path / "lock")
     monkeypatch.setattr(switchover, "facts", lambda _settings: {})
     monkeypatch.setattr(switchover, "run_side", lambda channel, *_rest: channel.send(ran=True))
     with contextlib.ExitStack() as stack:

@@ -51,7 +51,7 @@ def attempt(directory, situation=NEEDED, **errors):
         return name
 
     manager = SimpleNamespace(
-        read=lambda **_: (None, situation), leave=lambda: step("leave"), join=lambda: step("join")
+        read=lambda **_: (None, situation), leave=lambda automatic: step("leave"), join=lambda: step("join")
     )
     run.attempt(NodeConfig("demo", "n1", "vote", rejoin="rewind"), manager, ledger, lambda one, _: step(one.__name__))
     return steps, ledger.read()

@@ -3,6 +3,8 @@
 
 import contextlib
 import os
+from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -16,14 +18,15 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler impor
 STANDBY = {"catalog_user": "rewind", "sslrootcert": "ca", "bin_directory": "bin"}
 CONFIG = NodeConfig("demo", "n2", "pacemaker", standby=STANDBY, peers={"n1": "192.0.2.1"})
 VIP = {"resource": "write-address", "ip": "192.0.2.9", "prefix": 24}
-ORDER = Switchover("n1", "n2", Poolers([]), [VIP], "pgpass", print)
+ORDER = Switchover("n1", "n2", Poolers([]), [VIP], print)
 
 
 def test_the_candidate_under_pacemaker_gets_the_options_of_the_module(monkeypatch):
     given = []
-    monkeypatch.setattr(pacemaker, "run_candidate", lambda options, _runner: given.append(options))
+    monkeypatch.setattr(pacemaker, "run_candidate", lambda options, _runner: given.append(options) or {})
     pacemaker.PacemakerManager(CONFIG, None).take_over(ORDER)
     assert (given[0].peer["host"], given[0].resources) == ("192.0.2.1", ["postgresql", "write-address"])
+    assert (given[0].peer["sslmode"], "password" in given[0].peer) == ("verify-ca", False)
 
 
 def test_a_silent_agent_is_an_error_for_the_operator(tmp_path):
@@ -57,3 +60,39 @@ def test_pacemaker_is_quiet_only_for_a_while_and_with_an_unchanged_log(monkeypat
     assert manager.is_quiet()
     monkeypatch.setattr(pacemaker, "QUIET_SECONDS", 0)
     assert not manager.is_quiet()
+
+
+@pytest.mark.parametrize("done", [True, False])
+def test_clients_wait_only_for_the_agent_and_for_the_way_to_the_new_primary(monkeypatch, done):
+    """Of two poolers, p2 is down. The way to the new primary opens at the second attempt."""
+    steps = []
+
+    def connect(host="local", port=5432, **_login):
+        if port == 5000:
+            steps.append("probe")
+        if host == "p2" or (port == 5000 and steps.count("probe") == 1):
+            raise PghaError("down")
+        return SimpleNamespace(ask=lambda statement, **_options: steps.append(statement) or [], close=lambda: None)
+
+    monkeypatch.setattr(f"{Poolers.__module__}.Session", connect)
+    monkeypatch.setattr(agent.AgentManager, "_track", lambda *_arguments: steps.append("agent") or done)
+    login = {"host": "p1", "port": 6432, "user": "admin", "password": "x", "optional": True, "upstream_port": 5000}
+    poolers = Poolers([login, {**login, "host": "p2"}], connect, lambda host, _port: host == "p1")
+    with contextlib.nullcontext() if done else pytest.raises(PghaError, match="aborted"):
+        agent.AgentManager(CONFIG).hand_over(replace(ORDER, poolers=poolers))
+    assert steps == ["SHOW CONFIG", "CHECKPOINT", "CHECKPOINT", "PAUSE", "agent", "probe", "probe", "RESUME"]
+
+
+@pytest.mark.parametrize(
+    ("promoted", "operation"),
+    [
+        ("n2", lambda manager: manager.leave(automatic=False)),
+        ("n2", lambda manager: manager.stop_standby(whole_node=False)),
+        ("n1", lambda manager: manager.force_promote(print)),
+        ("n1", lambda manager: manager.resume(restored=True)),
+    ],
+)
+def test_a_promotion_after_the_preconditions_were_checked_stops_an_operation(monkeypatch, promoted, operation):
+    monkeypatch.setattr(pacemaker.PacemakerManager, "_promoted", lambda _self: [promoted])
+    with pytest.raises(PghaError, match=f"{promoted} has been promoted in the meantime"):
+        operation(pacemaker.PacemakerManager(CONFIG, lambda argv, **_options: pytest.fail(f"it ran {argv}")))

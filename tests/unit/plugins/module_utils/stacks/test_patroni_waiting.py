@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.store import cluster_of
-from ansible_collections.pgha.cluster.plugins.modules.patroni_wait import missing, work
+from ansible_collections.pgha.cluster.plugins.module_utils.patroni.waiting import missing, wait_for
 
 
 def sources(*, standby="n2", state="streaming", leader="n1", synchronous=True, writes=True, quorum=True):
@@ -45,6 +45,6 @@ def test_a_new_leader_is_waited_for_until_it_serves_the_configuration_that_the_s
 def test_the_error_says_what_was_missing():
     gateway, cluster = sources()
     store = SimpleNamespace(read=lambda: cluster)
-    assert work(gateway, store, "standby", 0)["leader"] == "n1"
+    assert wait_for(gateway, store, "standby", 0) == "n1"
     with pytest.raises(PghaError, match="n1 is the primary"):
-        work(gateway, store, "primary", 0)
+        wait_for(gateway, store, "primary", 0)

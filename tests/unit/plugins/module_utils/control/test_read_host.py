@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system import os_updates
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 LIBC = "Inst libc6 [2.36-9+deb12u1] ({} Debian:12.9/stable [amd64])\n"
 
@@ -33,6 +33,11 @@ def test_only_a_job_makes_a_host_busy(job, busy):
 def test_a_package_that_was_installed_after_the_boot_is_noticed(tmp_path, monkeypatch):
     monkeypatch.setattr(os_updates, "PACKAGE_DATABASE", tmp_path)
     monkeypatch.setattr(os_updates, "backup_is_running", lambda _runner: False)
-    assert run_module("_reboot_info", {})["host"] == {"updates": 0, "changed": True, "busy": False, "holds_vip": False}
+    assert run_call("control.tasks.read_host", {})["host"] == {
+        "updates": 0,
+        "changed": True,
+        "busy": False,
+        "holds_vip": False,
+    }
     monkeypatch.setattr(os_updates, "started_at", lambda: time.time() + 1)
-    assert run_module("_reboot_info", {})["host"]["changed"] is False
+    assert run_call("control.tasks.read_host", {})["host"]["changed"] is False

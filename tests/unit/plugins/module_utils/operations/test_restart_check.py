@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_restart_check."""
+"""The preconditions of rolling_restart.yml, as the playbook calls them."""
 
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(waiting: bool = True, sync_state: str = "sync", age: float = 0.0, **options: Any) -> dict[str, Any]:
@@ -23,7 +23,7 @@ def check(waiting: bool = True, sync_state: str = "sync", age: float = 0.0, **op
         {"name": "n1", "postgres": primary, **both},
         {"name": "n2", "postgres": {"role": "standby", "timeline": 2, "streaming": True, **pending}, **both},
     ]
-    return run_module("cluster_restart_check", {"servers": servers, **options})
+    return run_call("operations.rolling_restart.check", {"servers": servers, **options})
 
 
 def test_the_order_is_returned() -> None:

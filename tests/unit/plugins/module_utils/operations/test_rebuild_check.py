@@ -1,19 +1,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_rebuild_check."""
+"""The preconditions of rebuild_standby.yml, as the playbook calls them."""
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 IN_SERVICE = {"pgha-data": "ready", "postgresql-status": "HS:sync"}
 PRIMARY = {"name": "n2", "postgres": {"role": "primary"}, "attributes": {"postgresql-status": "PRI"}}
 
 
 def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
-    return run_module(
-        "cluster_rebuild_check",
+    return run_call(
+        "operations.rebuild_standby.check",
         {"target": target, "servers": [{"name": "n1", "member": "online", **n1}, PRIMARY], **more},
     )
 

@@ -5,13 +5,14 @@
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import read
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.modules import drbd_force_promote
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import apply
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import allowed_node
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import Server
 
 NODES = '<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>'
@@ -47,30 +48,24 @@ def alone(server: Server, disk: str) -> None:
     server.proc.write_text("version: 8.4.11 (api:1/proto:86-101)\n " + ALONE.format(disk=disk))
 
 
-def claim(server: Server, cluster: Cluster, *, check_mode: bool = False) -> dict[str, Any]:
-    """Run the module's work."""
-    params = {"resource": "pgha", "clone": "disk-clone", "node": "n2"}
-    return drbd_force_promote.work(params, server.gateway, Gateway(cluster), check_mode)
+def claim(server, cluster):
+    """Return the only node that may then be promoted."""
+    apply.claim(server.gateway, Gateway(cluster), "disk-clone", "n2")
+    return allowed_node(read(cluster.cib), "pgha", "disk-clone")
 
 
 def test_a_disconnected_disk_bans_its_peer_once(server: Server) -> None:
     alone(server, "UpToDate")
     cluster = Cluster()
-    assert claim(server, cluster, check_mode=True)["changed"]
-    assert not cluster.changes
-    first = claim(server, cluster)
-    assert (first["changed"], first["barred_for"]) == (True, "n2")
+    assert [claim(server, cluster), claim(server, cluster)] == ["n2", "n2"]
     assert 'admin_epoch="1004"' in cluster.cib
-    second = claim(server, cluster)
-    assert (second["changed"], second["barred_for"], second["diff"]["after"]) == (False, "n2", "")
     assert len(cluster.changes) == 1
 
 
 def test_no_disk_is_banned_while_both_are_connected(server: Server) -> None:
     server.shows("primary-n1")
     cluster = Cluster()
-    done = claim(server, cluster)
-    assert (done["changed"], done["barred_for"], cluster.changes) == (False, "", [])
+    assert (claim(server, cluster), cluster.changes) == ("", [])
 
 
 @pytest.mark.parametrize("disk", ["Consistent", "Outdated"])
@@ -78,17 +73,17 @@ def test_the_local_disk_is_banned_until_it_is_forced_to_up_to_date(server: Serve
     """Pacemaker promotes a disk as soon as it is forced; a returning node must find the constraint in its favour."""
     alone(server, disk)
     cluster = Cluster()
-    assert claim(server, cluster)["barred_for"] == "n1"
+    assert claim(server, cluster) == "n1"
     assert 'admin_epoch="1004"' in cluster.cib
     alone(server, "UpToDate")
-    assert claim(server, cluster)["barred_for"] == "n2"
+    assert claim(server, cluster) == "n2"
 
 
 def test_a_peer_that_is_not_in_the_cib_is_not_preferred(server: Server) -> None:
     alone(server, "Consistent")
     cluster = Cluster()
     cluster.cib = CIB.replace('<node id="1" uname="n1"/>', "")
-    assert claim(server, cluster)["barred_for"] == "n2"
+    assert claim(server, cluster) == "n2"
 
 
 @pytest.mark.parametrize("state", ["inconsistent-n2", "diskless-n2", "syncing-n2"])

@@ -5,30 +5,29 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.control import jobs, tasks
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime import detached
-from ansible_collections.pgha.cluster.plugins.modules import _subscriptions
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.publisher import NAME, REPORTED, STATE, publisher_of
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
-def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tmp_path):
+def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tmp_path, monkeypatch):
+    monkeypatch.setattr(jobs, "DIRECTORY", tmp_path)
     with local_postgres() as primary, publisher_of(primary) as publisher:
-        standby, job = primary.standby(), tmp_path / "job"
-        for state in ("watched", "disabled"):
-            assert not _subscriptions.work(state, primary.login, job, check=True)["changed"]
+        standby, job = primary.standby(), tmp_path / "subscriptions"
         with pytest.raises(PghaError, match="could not be disabled"):
             subscriptions.disable_when_promoted(standby.login, 0)
         standby.stop()
         publisher.deliver()
         primary.kill()
-        _subscriptions.work("watched", standby.login, job, check=False)
+        tasks.watch_subscriptions(standby.login, "run")
         standby.start("synchronous_standby_names = 'absent'")
         standby.sql("SELECT pg_promote()")
         assert detached.wait_for_end(job, 60)
         assert standby.sql(STATE) == "f|10"
-        assert REPORTED in _subscriptions.work("disabled", standby.login, job, check=False)["lines"][0]
+        assert REPORTED in subscriptions.disable_when_promoted(standby.login, 30)[0]
 
 
 def test_with_synchronous_commit_an_ordinary_failover_skips_no_row():

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_switchover_check."""
+"""The preconditions of switchover.yml, as the playbook calls them."""
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(target: str = "", sync_state: str = "sync", age: float = 0.0, **options: Any) -> dict[str, Any]:
@@ -21,7 +21,7 @@ def check(target: str = "", sync_state: str = "sync", age: float = 0.0, **option
         {"name": "n1", "postgres": primary, **both},
         {"name": "n2", "postgres": {"role": "standby", "timeline": 2, "streaming": True}, **both},
     ]
-    return run_module("cluster_switchover_check", {"target": target, "servers": servers, **options})
+    return run_call("operations.switchover.check", {"target": target, "servers": servers, **options})
 
 
 def test_the_standby_is_found() -> None:

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import managers
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 @pytest.mark.parametrize(
@@ -20,5 +20,7 @@ from ansible_collections.pgha.cluster.tests.support.local.module_process import 
 )
 def test_a_quorum_is_not_enough(monkeypatch, report, complete):
     monkeypatch.setattr(managers, "look", lambda *_arguments: (report, None, None))
-    result = run_module("_quorum_wait", {"name": "n1", "manager": "agent", "timeout": 0})
+    result = run_call(
+        "control.tasks.wait_for_votes", {"name": "n1", "manager": "agent", "limits": {"wait_seconds": 0.001}}
+    )
     assert result.get("failed", False) is not complete

@@ -1,13 +1,16 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module pg_standby_wait."""
+"""The wait for a standby that works off its backlog."""
 
 import itertools
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.standby_progress import Progress, follow
-from ansible_collections.pgha.cluster.plugins.modules.pg_standby_wait import work
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.standby_progress import (
+    Progress,
+    follow,
+    poll,
+)
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 
 NEAR = Progress(near=True)
@@ -30,9 +33,12 @@ def test_it_waits_for_as_long_as_the_standby_advances(polls, caught_up):
 def test_a_standby_of_a_busy_primary_catches_up_and_a_stopped_one_does_not():
     with busy.small_segments("wal_keep_size = 1GB") as primary:
         node = primary.standby()
-        places = {"data_directory": node.data, "bin_directory": node.bin, "socket_directory": str(node.directory)}
+
+        def look():
+            return poll(node.data, node.bin, node.login)
+
         node.stop()
         with busy.load(primary):
-            assert work({**places, "port": node.port, "patience": 0.1}) == {"changed": False, "caught_up": False}
+            assert not follow(look, 0.1)
             node.start()
-            assert work({**places, "port": node.port, "patience": 30})["caught_up"]
+            assert follow(look, 30)

@@ -1,11 +1,15 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_failover_check."""
+"""The preconditions of failover.yml, as the playbook calls them."""
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import plan_failover
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_discovered
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(target: str, **options: Any) -> dict[str, Any]:
@@ -19,7 +23,7 @@ def check(target: str, **options: Any) -> dict[str, Any]:
         }
         for name, record in (("n1", "LATEST"), ("n2", "DISCONNECT"))
     ]
-    return run_module("cluster_failover_check", {"target": target, "servers": servers, **options})
+    return run_call("operations.failover.check", {"target": target, "servers": servers, **options})
 
 
 def test_the_last_primary_may_be_promoted() -> None:
@@ -36,3 +40,13 @@ def test_a_loss_is_refused_until_it_is_accepted_by_name() -> None:
     assert "-e pgha_accept_loss=n2" in refused["msg"]
     accepted = check("n2", accept_loss="n2")
     assert (accepted["lines"][-1], accepted["may_lose_commits"]) == ("n2 becomes primary.", True)
+
+
+def test_only_the_operators_word_replaces_the_proof_that_an_unreachable_peer_is_off():
+    attributes = {"pgha-current": "yes", "postgresql-data-status": "LATEST"}
+    own = {"name": "n1", "postgres": {"role": "stopped"}, "attributes": attributes, "member": "online", "quorum": True}
+    cluster = read_discovered([own, {"name": "n2", "member": "unclean"}])
+    with pytest.raises(PghaError, match="not confirmed to be off") as refused:
+        plan_failover(cluster, "n1", "", on_node=True)
+    assert refused.value.next_step.endswith("--accept-loss n1")
+    assert "you have verified" in plan_failover(cluster, "n1", "", peer_is_off=True)["lines"][0]
