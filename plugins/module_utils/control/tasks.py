@@ -16,6 +16,7 @@ from ..common.runner import run
 from ..common.system import os_updates
 from ..node import config
 from ..node.config import NodeConfig
+from ..node.managers.agent import AgentManager
 from ..node.managers.base import Limits, Manager, Report, Switchover, manager_of, wait_for
 from ..node.rejoin.ledger import LedgerFile
 from ..postgres import gateway, pgdata
@@ -223,10 +224,17 @@ def halt(limits: Limits | None = None) -> Result:
 
 @acts
 def resume(restored: bool, limits: Limits | None = None) -> Result:
-    """End :func:`halt`, or start a new cluster. The node with the ``restored`` data becomes the primary."""
+    """End :func:`halt`. The node with the ``restored`` data becomes the primary."""
     node, manager = _local(limits)
     with exclusive(node):
         manager.resume(restored=restored)
+    return {"changed": True}
+
+
+@acts
+def begin_first_term() -> Result:
+    """Make this node the first primary under pgha-agent, which refuses if it already has a term."""
+    AgentManager(config.load()).begin_first_term()
     return {"changed": True}
 
 

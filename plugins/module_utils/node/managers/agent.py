@@ -142,6 +142,11 @@ class AgentManager(Manager):
         wait_while_replaying(self._config, patience=10)
         wait_for(lambda: bool(self._ask("status")["write"]), self.wait_seconds, "this node accepts no writes")
 
+    def begin_first_term(self) -> None:
+        """Make this node the primary of a new cluster."""
+        self._wait_until_it_responds()
+        self._ask("init")
+
     def forget_term(self, *, stop: bool) -> None:
         """Give up this node's term and role, so that the peer can be the primary.
 
