@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
+from typing import Any
 
+from ..common.settings_file import known_fields
 from .config import Mode
 
 
@@ -61,6 +63,14 @@ class Lockout(enum.Enum):
     AHEAD_OF_PRIMARY = enum.auto()
 
 
+_ENUMS: Mapping[str, type[enum.Enum]] = {
+    "membership": Membership,
+    "admission": Admission,
+    "commits": Commits,
+    "lockout": Lockout,
+}
+
+
 @dataclass(frozen=True)
 class Member:
     """The cluster manager's record of one node.
@@ -101,6 +111,16 @@ class Member:
     failures: tuple[str, ...] = ()
     priority: int = 1
     vetoed: bool = False
+
+    def as_data(self) -> dict[str, Any]:
+        """Return it as plain data."""
+        return asdict(self) | {key: getattr(self, key).name for key in _ENUMS}
+
+    @classmethod
+    def of(cls, data: Mapping[str, Any]) -> Member:
+        """Read that data, which a newer release may have written."""
+        values = known_fields(cls, data) | {key: kind[data[key]] for key, kind in _ENUMS.items()}
+        return cls(**values | {"failures": tuple(data["failures"])})
 
     @property
     def online(self) -> bool:

@@ -52,7 +52,6 @@ def _member(name: str, role: str, *, streams: bool) -> Member:
         membership=Membership.ONLINE,
         connected=True,
         promoted=role == LEADER,
-        claims_primary=role == LEADER,
         commits=Commits.ALL if role in (LEADER, SYNCHRONOUS) else behind,
         streaming=streams,
         vetoed=not streams,

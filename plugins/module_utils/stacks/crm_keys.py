@@ -1,12 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes a report with the keys of the module ``crm_info``, and the attributes of Pacemaker's resource agent.
+"""Renders the report of pgha-agent or Patroni with the keys of ``crm_info``, as ``agent_info`` documents them. Pure.
 
-``agent_info`` and ``server_info`` were released with this shape, and the ``cluster_*`` modules take it as an option.
-This is the only place that produces it for pgha-agent and Patroni; ``manager_report`` reads it back. Pure.
-
-This module util is private to the collection.
+Users and roles read these keys. Our code reads the typed report, which travels beside them under the key ``report``.
 """
 
 from __future__ import annotations
@@ -25,13 +22,20 @@ _PACEMAKER_ONLY: dict[str, Any] = {
 }
 
 
+def data_status(member: Member) -> str:
+    """Return the documented term for the commits that a member has."""
+    if member.commits is Commits.ALL and (member.claims_primary or member.promoted):
+        return "LATEST"
+    return _DATA_STATUS.get(member.commits, "")
+
+
 def _attributes(member: Member, *, with_role: bool) -> dict[str, str]:
     complete = member.commits is Commits.ALL
     status = "PRI" if member.promoted else ("HS:sync" if complete else "HS:async") if member.streaming else ""
     of_data = {
         "pgha-data": "ready",
         "pgha-role": ("primary" if member.claims_primary else "standby") if with_role else "",
-        "postgresql-data-status": "LATEST" if complete and member.claims_primary else _DATA_STATUS.get(member.commits),
+        "postgresql-data-status": data_status(member),
         "postgresql-status": status,
         "pgha-unreached": "yes" if member.isolated else "",
     }
@@ -48,17 +52,20 @@ def _node(member: Member) -> dict[str, Any]:
     return {"name": member.name, "id": member.name, "online": member.connected, **flags, "shutdown": False, "dc": False}
 
 
-def _of_agent(agent: AgentState, *, running: bool, fencing: bool) -> dict[str, Any]:
-    action = agent.fence_action
-    properties = {
-        "stonith-enabled": "true" if fencing else "false",
+def fencing_properties(report: ManagerReport, agent: AgentState) -> dict[str, str]:
+    """Return how pgha-agent fences, as the cluster properties that the check of a fence device takes."""
+    return {
+        "stonith-enabled": "true" if report.fencing_enabled else "false",
         "priority-fencing-delay": f"{round(agent.fence_delay_seconds * 1000)}ms",
     }
+
+
+def _of_agent(report: ManagerReport, agent: AgentState) -> dict[str, Any]:
     return {
         **_PACEMAKER_ONLY,
         "changed": False,
-        "fencing": [{"action": "off", **asdict(action), "reason": ""}] if action else [],
-        "properties": properties if running else {},
+        "fencing": [{"action": "off", **asdict(action), "reason": ""} for action in report.fence_actions],
+        "properties": fencing_properties(report, agent) if report.running else {},
         "hardware": agent.hardware,
         "decision": dict(agent.decision),
         **({"etcd": dict(agent.etcd)} if agent.etcd else {}),
@@ -74,6 +81,7 @@ def crm_keys(report: ManagerReport) -> dict[str, Any]:
 
     own = report.own
     return {
+        "report": report.as_data(),
         "cluster_running": report.running,
         "with_quorum": report.quorum,
         "votes": {"expected": report.votes.expected, "total": report.votes.present} if report.votes else {},
@@ -83,5 +91,5 @@ def crm_keys(report: ManagerReport) -> dict[str, Any]:
         "promoted": [member.name for member in report.members if member.promoted],
         "synchronous": [member.name for member in report.members if member.streaming and member.has_all_commits],
         "properties": {"maintenance-mode": "true" if report.maintenance else "false"},
-        **(_of_agent(report.agent, running=report.running, fencing=report.fencing_enabled) if report.agent else {}),
+        **(_of_agent(report, report.agent) if report.agent else {}),
     }

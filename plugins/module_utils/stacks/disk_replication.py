@@ -17,10 +17,11 @@ from typing import Any, TypeAlias
 
 from ..model.manager import Membership
 from ..model.service import Role
+from ..ocf.core.attributes import DATA_STATUS
 from ..storage.drbd.forced_promotion import PREFIX
 from .disk_owner import ids_differ
 from .disks import DrbdDisk, SharedDisk, differing_bytes, owner_of, read_disk
-from .manager_report import DATA_STATUS, best_report, listed_nodes, membership
+from .manager_report import best_report, listed_nodes, membership
 from .node_facts import Facts
 from .pacemaker_cib import Constraint
 

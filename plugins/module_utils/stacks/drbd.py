@@ -15,16 +15,16 @@ from typing import Any
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.findings import Finding
-from ..model.manager import Member
 from . import disk_findings, disk_preconditions, pacemaker_cib
+from .base import Stack
 from .disk_replication import fence_constraint, with_disk_roles
 from .inventory_rules.corosync import DrbdRules
-from .manager_report import ManagerReportStack, best_report
+from .manager_report import best_report
 from .node_facts import Facts
 from .pacemaker_cib import Cib
 
 
-class DrbdStack(ManagerReportStack):
+class DrbdStack(Stack):
     """Pacemaker mounts a DRBD device or a shared disk on one of two nodes, and starts the service there."""
 
     name = "drbd"
@@ -46,10 +46,6 @@ class DrbdStack(ManagerReportStack):
         configured = {one["name"] for one in servers if "filesystem" in (one.get("resources") or ())}
         nodes = tuple(replace(node, disk_configured=node.name in configured) for node in cluster.nodes)
         return replace(cluster, nodes=nodes)
-
-    def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
-        """Add what Pacemaker records."""
-        return pacemaker_cib.read_member(member, attributes, report)
 
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:
         """The disk does not show that, but the package's default corosync.conf lists a single node."""

@@ -21,7 +21,6 @@ from ..fencing.properties import milliseconds
 from ..fencing.race import race
 from ..pacemaker import parse
 from ..pacemaker import state as pacemaker
-from .crm_keys import crm_keys
 from .fencing_state import Cluster, of_agent, of_pacemaker
 
 
@@ -84,7 +83,7 @@ def by_pacemaker(observed: pacemaker.Observed | None) -> Cluster | None:
 
 def ask(manager: str, run: Runner) -> Cluster | None:
     """Query the cluster manager, ``pacemaker`` or ``agent``; None if it is not running."""
-    return of_agent(crm_keys(agent.look(run))) if manager == "agent" else by_pacemaker(pacemaker.read_state(run))
+    return of_agent(agent.look(run)) if manager == "agent" else by_pacemaker(pacemaker.read_state(run))
 
 
 def look(run: Runner, devices: list[dict[str, Any]], own: str, cluster: Cluster | None) -> dict[str, Any]:

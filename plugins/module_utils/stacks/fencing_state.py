@@ -10,11 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
 from ..fencing.check import Target
 from ..model.advice import AGENT, PACEMAKER, Advice
+from ..model.report import ManagerReport
 from ..pacemaker.model import Monitor
+from .crm_keys import fencing_properties
 
 
 @dataclass(frozen=True)
@@ -93,20 +94,19 @@ def of_pacemaker(
     )
 
 
-def of_agent(view: Mapping[str, Any]) -> Cluster | None:
-    """Convert the result of the module agent_info; None if pgha-agent is not running."""
-    if not view["cluster_running"]:
+def of_agent(report: ManagerReport) -> Cluster | None:
+    """Convert the report of pgha-agent; None if it is not running."""
+    if not (report.running and report.agent):
         return None
-    servers = frozenset(node["name"] for node in view["nodes"])
-    online = frozenset(node["name"] for node in view["nodes"] if node["online"])
+    online = frozenset(one.name for one in report.members if one.connected)
     return Cluster(
-        servers=servers,
+        servers=frozenset(one.name for one in report.members),
         online=online,
         present=online,
-        failed=frozenset(event["target"] for event in view["fencing"] if event["status"] == "failed"),
-        attributes=view["node_attributes"],
-        properties=view["properties"],
+        failed=frozenset(report.fence_targets("failed")),
+        attributes=report.agent.notes,
+        properties=fencing_properties(report, report.agent),
         devices=None,
-        promoted=frozenset(view["promoted"]),
+        promoted=frozenset(one.name for one in report.members if one.promoted),
         advice=AGENT,
     )

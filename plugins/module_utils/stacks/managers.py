@@ -15,16 +15,17 @@ from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..pacemaker import state as pacemaker
 from ..patroni import report as patroni
-from . import etcd, fence_probe
+from . import fence_probe
 from .crm_keys import crm_keys
 from .fencing_state import Cluster, of_agent
+from .manager_report import ensemble_of
 
 
 def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
     """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
     if kind == "agent":
-        report = crm_keys(agent.look(runner, name))
-        return report, of_agent(report), None
+        report = agent.look(runner, name)
+        return crm_keys(report), of_agent(report), None
     if kind == "patroni":
         found = patroni.look(name)
         store = {"zookeeper": found.zookeeper, **({"etcd": {"members": found.etcd}} if found.etcd else {})}
@@ -40,5 +41,5 @@ def has_all_votes(kind: str, name: str, runner: Runner) -> bool:
     except PghaError:
         # It is still starting.
         return False
-    votes, ensemble = report.get("votes") or {}, report.get("zookeeper") or etcd.members_of(report)
+    votes, ensemble = report.get("votes") or {}, ensemble_of([report])
     return bool(report.get("with_quorum")) and votes.get("total") == votes.get("expected") and all(ensemble.values())

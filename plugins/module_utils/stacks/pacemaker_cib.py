@@ -95,15 +95,14 @@ class Cib:
         )
 
 
-def read_member(member: Member, attributes: Facts, report: Facts) -> Member:
-    """Add the node attributes, failures and bans that exist only under Pacemaker."""
-    lockout, banned = Lockout.NONE, any(ban.node == member.name for ban in Cib.of(report).agent_bans)
+def with_lockout(member: Member, cib: Cib) -> Member:
+    """Add why the resource agent refuses to start a member. Pacemaker keeps only the text of its exit reason."""
+    banned = any(ban.node == member.name for ban in cib.agent_bans)
     if any(LOCK_FILE_ERROR in failure for failure in member.failures):
-        lockout = Lockout.CRASHED_AS_PRIMARY
-    elif banned or any(AHEAD_ERROR in failure for failure in member.failures):
-        lockout = Lockout.AHEAD_OF_PRIMARY
-    leaving, isolated = bool(attributes.get("pgha-leaving")), attributes.get("connectivity") == "0"
-    return replace(member, lockout=lockout, leaving=leaving, isolated=isolated)
+        return replace(member, lockout=Lockout.CRASHED_AS_PRIMARY)
+    if banned or any(AHEAD_ERROR in failure for failure in member.failures):
+        return replace(member, lockout=Lockout.AHEAD_OF_PRIMARY)
+    return member
 
 
 def _resources(cluster: ClusterState, cib: Cib) -> Iterator[Finding]:

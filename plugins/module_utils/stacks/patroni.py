@@ -20,17 +20,12 @@ from ..model.manager import Member, Votes
 from ..model.replication import Slot
 from ..model.service import Role
 from ..patroni.settings import differences, slot_of
-from . import etcd
+from .base import Stack
 from .inventory_rules.patroni import PatroniRules
-from .manager_report import ManagerReportStack
+from .manager_report import ensemble_of
 from .node_facts import Facts
 
 ENSEMBLE = "it runs one of the three servers of ZooKeeper or etcd, which the cluster needs"
-
-
-def _serving(reports: Sequence[Facts]) -> dict[str, bool]:
-    """Return for each server of ZooKeeper or etcd whether any node has seen it in a quorum."""
-    return etcd.in_quorum([one.get("zookeeper") or etcd.members_of(one) for one in reports])
 
 
 def _with_standby_slots(cluster: ClusterState) -> ClusterState:
@@ -49,15 +44,11 @@ def _with_standby_slots(cluster: ClusterState) -> ClusterState:
     return replace(cluster, nodes=tuple(map(of_node, cluster.nodes)))
 
 
-class PatroniStack(ManagerReportStack):
+class PatroniStack(Stack):
     """Patroni promotes the member that holds the leader lease in ZooKeeper."""
 
     name = "patroni"
     inventory_rules = PatroniRules()
-
-    def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
-        """A server of the ensemble must stay."""
-        return replace(member, needed_because=ENSEMBLE if attributes.get("pgha-zookeeper") else "")
 
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:
         """A former member would have a data directory."""
@@ -65,11 +56,12 @@ class PatroniStack(ManagerReportStack):
 
     def discovered(self, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:
         """Add which nodes run ZooKeeper."""
-        ensemble = _serving([one.get("crm") or {} for one in answers.values()])
-        return [
-            {**one, "attributes": {**one["attributes"], "pgha-zookeeper": "yes"}} if one["name"] in ensemble else one
-            for one in super().discovered(answers)
-        ]
+        ensemble = ensemble_of(one.get("crm") or {} for one in answers.values())
+        return [{**one, "ensemble": one["name"] in ensemble} for one in super().discovered(answers)]
+
+    def _discovered_member(self, server: Facts) -> Member:
+        """A server of the ensemble must stay."""
+        return replace(super()._discovered_member(server), needed_because=ENSEMBLE if server.get("ensemble") else "")
 
     def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
         """Report on the dynamic configuration."""
@@ -80,7 +72,7 @@ class PatroniStack(ManagerReportStack):
     def read_observed(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
         """Count the servers of the ensemble as the votes."""
         cluster = _with_standby_slots(super().read_observed(servers, config))
-        serving = _serving([one["crm"] for one in servers])
+        serving = ensemble_of(one["crm"] for one in servers)
         votes = Votes(len(serving), sum(serving.values())) if serving else None
         return replace(cluster, manager=replace(cluster.manager, votes=votes))
 

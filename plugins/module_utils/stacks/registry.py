@@ -1,24 +1,58 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stack adapters by name.
+"""The stack adapters by name, and those that need no file of their own.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ..common.text.ip import comparable
-from ..model.cluster import ClusterState
+from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig, Mode
-from .agent import KeepalivedStack, VoteStack
+from ..model.findings import Finding
+from ..model.service import Role
+from . import pacemaker_cib
 from .base import Stack
 from .drbd import DrbdStack
-from .pacemaker import PacemakerStack
+from .inventory_rules.agent import KeepalivedRules, VoteRules
+from .inventory_rules.corosync import PacemakerRules
+from .node_facts import Facts
 from .patroni import PatroniStack
+
+
+class PacemakerStack(Stack):
+    """Pacemaker promotes one of several PostgreSQL instances through ``ocf:pgha:pgsql``."""
+
+    name = "pacemaker"
+    inventory_rules = PacemakerRules()
+
+    def never_joined(self, node: NodeState, own_report: Facts) -> bool:
+        """A former member would have a data directory."""
+        return node.role is Role.NO_DATA
+
+    def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
+        """Report on the CIB."""
+        return pacemaker_cib.findings(cluster, pacemaker_cib.Cib.of(report))
+
+
+class KeepalivedStack(Stack):
+    """pgha-agent decides on failover. VRRP and the ping targets are the witness, and keepalived moves the VIPs."""
+
+    name = "keepalived"
+    inventory_rules = KeepalivedRules()
+
+
+class VoteStack(Stack):
+    """pgha-agent decides on failover and moves the VIPs. A third host is the witness."""
+
+    name = "vote"
+    inventory_rules = VoteRules()
+
 
 DEFAULT: Stack = PacemakerStack()
 STACKS: Mapping[str, Stack] = {

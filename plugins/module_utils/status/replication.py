@@ -15,6 +15,7 @@ from ..model.cluster import ClusterState, Evidence, NodeState
 from ..model.codes import Code
 from ..model.config import Mode
 from ..model.findings import Finding
+from ..model.manager import Commits
 from ..model.rehearsal import PROMOTION, REJOIN
 from .fencing import cannot_be_fenced
 from .stopped_nodes import needs_manual_failover
@@ -100,8 +101,10 @@ def _without_successor(cluster: ClusterState, primary: NodeState) -> str:
     """Return why no standby would be promoted; empty if one would, or if maintenance mode or quorum explains it."""
     complete = [node.member for node in _complete_standbys(cluster, primary)]
     if not any(member.priority for member in complete):
-        excluded = [node.name for node in _protecting_standbys(cluster, primary) if not node.member.priority]
-        if excluded:
+        protecting = [node.member for node in _protecting_standbys(cluster, primary)]
+        if unknown := [member.name for member in protecting if member.commits is Commits.UNKNOWN]:
+            return f"{cluster.advice.manager} has no record that {' or '.join(unknown)} has the latest commits"
+        if excluded := [member.name for member in protecting if not member.priority]:
             return f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
         return f"{primary.name} is the only node with the latest commits"
     if cluster.manager.paused or not cluster.manager.quorum or any(member.promotable for member in complete):

@@ -124,11 +124,11 @@ def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str
         votes=Votes(VOTES, votes),
         members=(own, replace(peer, has_record=True, fenced_before_promotion=fencing)),
         fencing_enabled=fencing,
+        fence_actions=(FenceAction(name, result),) if result else (),
         agent=AgentState(
             notes or {},
             hardware,
             fence_delay_seconds=status.get("fence_delay_seconds", 0),
-            fence_action=FenceAction(name, result) if result else None,
             decision=status.get("decision") or {},
             etcd=status.get("etcd") or {},
             fence_device_answers={"ok": True, "failed": False}.get(str(status.get("fence_device"))),

@@ -347,7 +347,8 @@ def test_status_recognises_why_a_node_is_locked_out(node, follows_from, lockout)
     supersede(node)
     node.store.update(lambda record: replace(record, follows_from=follows_from))
     node.lock.touch()
-    assert pacemaker_cib.read_member(Member("n1", failures=(node.must("start", ERROR),)), {}, {}).lockout is lockout
+    member = Member("n1", failures=(node.must("start", ERROR),))
+    assert pacemaker_cib.with_lockout(member, pacemaker_cib.Cib.of({})).lockout is lockout
 
 
 def test_it_starts_nothing_with_settings_that_are_incomplete_or_of_another_node(node):

@@ -6,9 +6,10 @@
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.facts import view_of
+from ansible_collections.pgha.cluster.plugins.module_utils.model.report import ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import FenceEvent, Monitor, Node, Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import of_agent, of_pacemaker
-from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
 
 
 def event(target: str, status: str) -> FenceEvent:
@@ -67,7 +68,7 @@ def test_a_disabled_device_is_not_used(wanted: str, start: str) -> None:
     assert cluster.start("fence-n2") == start
 
 
-def agent(**changed: Any) -> dict[str, Any]:
+def agent(**changed: Any) -> ManagerReport:
     said = {
         "name": "n1",
         "peer": "n2",

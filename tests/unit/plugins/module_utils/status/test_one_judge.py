@@ -214,7 +214,7 @@ def test_all_interfaces_agree(interfaces, stack, changes, redundant, state):
         assert codes(route) <= codes(report)
 
 
-@pytest.mark.parametrize("stack", ["pacemaker"])
+@pytest.mark.parametrize("stack", ["pacemaker", "vote"])
 def test_a_standby_that_the_cluster_manager_would_not_promote_counts_nowhere(interfaces, stack):
     cluster = Cluster(stack, vetoed=True)
     for report in (playbook(cluster), *(interfaces(cluster, name)[1] for name in NODES)):

@@ -9,11 +9,14 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Admission, Member, Membership
+from ansible_collections.pgha.cluster.plugins.module_utils.model.report import AgentState, ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Copy, newest
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.attributes import DATA_STATUS
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_extent import Extent
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import DATA_STATUS
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
 from ansible_collections.pgha.cluster.plugins.module_utils.status.recovery_advice import fallback_action
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, discover, observe, status
@@ -87,9 +90,9 @@ def found(name: str, wal: Extent, role: str = "stopped") -> dict[str, Any]:
     return {"name": name, "member": "online", "postgres": postgres, "attributes": attributes}
 
 
-def told(servers: list[dict[str, Any]], stack: str = "pacemaker", **view: Any) -> dict[str, Any]:
+def told(servers: list[dict[str, Any]], stack: str = "pacemaker") -> dict[str, Any]:
     attributes = {one["name"]: one["attributes"] for one in servers}
-    whole = crm(nodes=[node(name) for name in attributes], node_attributes=attributes, **view)
+    whole = crm(nodes=[node(name) for name in attributes], node_attributes=attributes)
     seen = [Answer(one["name"], bool(one["postgres"]), one["postgres"], whole, {}, ()) for one in servers]
     return status(seen, replace(EXPECTED, stack=stack))
 
@@ -174,9 +177,11 @@ def test_a_cluster_that_is_down_for_no_known_reason_has_a_step() -> None:
 
 def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first() -> None:
     servers = [found("n1", replace(OLD, last_commit=Lsn(400))), found("n2", NEW)]
-    servers[0]["attributes"]["pgha-role"] = "primary"
-    servers[1]["attributes"] = {}
-    report = told(servers, "vote", decision={"action": "nothing"})
+    former = Member("n1", Membership.ONLINE, connected=True, admission=Admission.VERIFIED, claims_primary=True)
+    members = (former, Member("n2", Membership.ONLINE, connected=True))
+    view = crm_keys(ManagerReport(former, running=True, quorum=True, members=members, agent=AgentState()))
+    seen = [Answer(one["name"], True, one["postgres"], view, {}, ()) for one in servers]
+    report = status(seen, replace(EXPECTED, stack="vote"))
     (step,) = (one for one in report["next"] if "failover.yml" in one)
     assert re.search(r"on n1: pgha-agent forget; then .*pgha_target=n2$", step)
 

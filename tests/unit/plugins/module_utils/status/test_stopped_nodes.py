@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
@@ -163,13 +165,15 @@ def test_a_nearly_full_disk_is_reported_before_postgresql_stops(free: int, size:
     [
         ("connectivity", "0", "Pacemaker prefers another node as primary"),
         ("connectivity", "1", ""),
-        ("pgha-unreached", "yes", "pgha-agent will not promote it"),
+        ("reach", "", "pgha-agent will not promote it"),
     ],
 )
 def test_a_node_that_reaches_no_ping_target_is_reported(attribute: str, value: str, effect: str) -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     view["node_attributes"] = {"n1": {attribute: value}}
-    expected = replace(EXPECTED, stack="vote") if attribute == "pgha-unreached" else EXPECTED
+    expected = EXPECTED
+    if attribute == "reach":
+        view, expected = view_of(some_status(reach=False)), replace(EXPECTED, stack="vote")
     told = str(status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)["problems"])
     assert ("none of pgha_ping_targets is reachable from n1" in told) is bool(effect)
     assert effect in told

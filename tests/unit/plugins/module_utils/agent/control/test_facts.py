@@ -3,11 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The conversion of the agent's status, and the findings and advice that result from it."""
 
+import json
 from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import facts
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import discovered_of
+from ansible_collections.pgha.cluster.plugins.module_utils.model.report import ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
@@ -32,6 +35,7 @@ def said(name: str, role: str, **changed: Any) -> dict[str, Any]:
         "waits": role == "primary",
         "eligible": role == "standby",
         "follows": True,
+        "redundant": True,
         "paused": False,
         "fencing": True,
         "arbiter": "alive",
@@ -164,10 +168,24 @@ def hostvars(*views: dict[str, Any]) -> dict[str, Any]:
 def test_a_node_is_the_authority_on_its_own_data() -> None:
     stale = view_of({**PRIMARY, "peer_state": {"fresh": True, "heard": {**HEARD["n1"], "role": "out"}}})
     found = discovered_of(hostvars(stale, view_of(STANDBY)), ["n1", "n2"], "keepalived")
-    assert found[1]["attributes"]["pgha-data"] == "ready"
+    assert discover(found).node("n2").member.verified
     down = stopped("n2", {"reign": 3, "role": "standby"}, {}, "")
     found = discovered_of(hostvars(stopped("n1", {}, {}, ""), down), ["n1", "n2"], "keepalived")
-    assert [one["attributes"] for one in found] == [{}, {"pgha-data": "ready", "pgha-role": "standby"}]
+    members = [node.member for node in discover(found).nodes]
+    assert [(one.verified, one.claims_primary) for one in members] == [(False, False), (True, False)]
+
+
+def test_the_typed_report_survives_the_way_to_the_controller() -> None:
+    report = facts.view_of({**PRIMARY, "fenced": "failed", "reach": False}, {"n1": {"pgha-hardware": "a"}}, "a")
+    sent = json.loads(json.dumps(report.as_data()))
+    assert ManagerReport.of(sent | {"from_a_later_release": 1}) == report
+
+
+def test_a_peer_of_the_previous_release_sends_only_the_keys_of_pacemaker() -> None:
+    old = [{key: value for key, value in view_of(one).items() if key != "report"} for one in (PRIMARY, STANDBY)]
+    for views in (old, [old[0], view_of(STANDBY)], [view_of(PRIMARY), old[1]]):
+        cluster = discover(discovered_of(hostvars(*views), ["n1", "n2"], "keepalived"))
+        assert [(node.member.online, node.member.has_all_commits) for node in cluster.nodes] == [(True, True)] * 2
 
 
 EXPECTED = Expected(
