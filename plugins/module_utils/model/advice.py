@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands and terms that differ between stacks in messages to the operator.
-
-This module util is private to the collection.
-"""
+"""The commands and terms that differ between stacks in messages to the operator."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state of the backups as one node sees it, and what is wrong with it.
 
-Pure. The status and the node's alerts share these rules. This module util is private to the collection.
+Pure. The status and the node's alerts share these rules.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """An inventory as validation sees it, and the problems that validation finds.
 
 Pure. The values are normalised but not yet validated, so they can be of any type.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

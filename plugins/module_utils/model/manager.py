@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the cluster manager knows, whichever product that is.
-
-This module util is private to the collection.
-"""
+"""What the cluster manager knows, whichever product that is."""
 
 from __future__ import annotations
 
@@ -119,8 +116,9 @@ class Member:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Member:
         """Read that data, which a newer release may have written."""
-        values = known_fields(cls, data) | {key: kind[data[key]] for key, kind in _ENUMS.items()}
-        return cls(**values | {"failures": tuple(data["failures"])})
+        typed: dict[str, Any] = {key: kind[data[key]] for key, kind in _ENUMS.items()}
+        typed["failures"] = tuple(data["failures"])
+        return cls(**known_fields(cls, data) | typed)
 
     @property
     def online(self) -> bool:

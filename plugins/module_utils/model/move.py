@@ -4,8 +4,6 @@
 """A cluster's part in a logical move, and what can be wrong with it.
 
 Pure. The status, the metrics and the node's alerts share these rules.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -54,7 +52,7 @@ class MoveView:
         """Return one line for the status."""
         if self.writable:
             return f"logical move: this cluster takes the writes, and {self.peer} is its copy"
-        lag = f", {self.lag_bytes} bytes and {self.lag_seconds or 0:.1f} s behind" * self.streaming
+        lag = f", {self.lag_bytes} bytes and {self.lag_seconds or 0:.1f} s behind" if self.streaming else ""
         return f"logical move: this cluster is a read-only copy of {self.peer}{lag}"
 
     def problems(self) -> Iterator[Finding]:
@@ -68,7 +66,7 @@ class MoveView:
         elif self.problem and self.writable:
             yield Finding(Code.STANDBY_CLUSTER_ABSENT, f"{self.peer} does not follow: {self.problem}")
         elif self.problem:
-            again = "; it must be copied again" * self.broken
+            again = "; it must be copied again" if self.broken else ""
             yield Finding(Code.SOURCE_NOT_STREAMING, f"this cluster does not follow {self.peer}: {self.problem}{again}")
         elif (self.lag_seconds or 0) > LAG_SECONDS:
             yield Finding(Code.STANDBY_CLUSTER_LAGGING, f"it is {age(self.lag_seconds or 0)} behind {self.peer}")

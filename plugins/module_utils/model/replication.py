@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Replication as one node reports it. On a disk that moves, the adapter describes the disks in these terms.
-
-This module util is private to the collection.
-"""
+"""Replication as one node reports it. On a disk that moves, the adapter describes the disks in these terms."""
 
 from __future__ import annotations
 

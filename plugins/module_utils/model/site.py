@@ -4,8 +4,6 @@
 """A node's relation to the other site, and what can be wrong with it.
 
 Pure. The status, the metrics and the node's alerts share these rules.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -99,8 +97,11 @@ class SiteView:
         """Yield what is wrong on the node of that name."""
         if self.phase in _NOT_STREAMING and not self.streaming:
             what = _NOT_STREAMING[self.phase].format(source=self.source)
-            what += f", and may have commits that {self.source} lacks" * (self.undecided and not self.diverged)
-            yield Finding(Code.SOURCE_NOT_STREAMING, f"{node} {what}" + f": {self.problem}" * bool(self.problem))
+            if self.undecided and not self.diverged:
+                what += f", and may have commits that {self.source} lacks"
+            if self.problem:
+                what += f": {self.problem}"
+            yield Finding(Code.SOURCE_NOT_STREAMING, f"{node} {what}")
         elif self.lagging:
             yield Finding(Code.STANDBY_CLUSTER_LAGGING, f"{node} is {age(self.lag_seconds or 0)} behind {self.source}")
         if self.phase is Phase.DRILL:

@@ -4,8 +4,6 @@
 """What can go wrong on a node that is up: its disks and processes, certificates, space, damage, replay and the proxies.
 
 Pure. The status, the metrics and the node's alerts share these rules.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -140,7 +138,7 @@ class Vitals:
             largest = max(self.kept_bytes, key=self.kept_bytes.__getitem__)
             yield Finding(Code.KEPT_DATA, f"{node} keeps {kept // 2**20} MB of former data, the most in {largest}")
         if self.damaged:
-            more = f"; and {len(self.damage) - 3} more" * (len(self.damage) > 3)
+            more = f"; and {len(self.damage) - 3} more" if len(self.damage) > 3 else ""
             counted = f"{self.checksum_failures} checksum failures{self.quote('checksums')}"
             what = "; ".join(self.damage[:3]) + more or counted
             yield Finding(Code.DATA_DAMAGED, f"{node} has damaged data: {what}")

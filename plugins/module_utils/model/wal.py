@@ -4,8 +4,6 @@
 """Which node has the newest data (S8): WAL positions, compared along the timeline history.
 
 LSNs are byte offsets here, so that they compare and subtract as numbers.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

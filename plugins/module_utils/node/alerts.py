@@ -4,8 +4,6 @@
 """Passes events to the hooks, and receives those of Pacemaker's alert agent.
 
 Each delivery is an unprivileged process of its own, so a dead receiver delays neither another hook nor the next event.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

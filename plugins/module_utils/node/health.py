@@ -4,8 +4,6 @@
 """The service pgha-health: answers one HTTP request per connection from the published state, in a single thread.
 
 It reads only the request line. ``http.server`` would need a thread per connection, and cannot bound a request's time.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It makes no failover decision. Workers do all I/O: they poll rarely, wake on a change, and poll more often for a while
 after one. The loop only combines their results and writes to ``/run``, so a hanging source or disk stops no alert.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -386,7 +384,7 @@ class Observer:
         current = replace(state, manager=replace(view, fencing=fencing | view.fencing))
         with self._logged("verdict"):
             try:
-                return replace(with_verdict(self._config, current, obstacles), manager=state.manager)
+                state = replace(with_verdict(self._config, current, obstacles), manager=state.manager)
             except Exception as error:
                 raise PghaError(f"The state cannot be assessed: {error!r}.") from error
         return state

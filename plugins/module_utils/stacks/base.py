@@ -90,7 +90,7 @@ class Stack:
             quorum=report.quorum,
             votes=report.votes,
             members=report.members,
-            promotes_on_request=report.agent is not None,
+            promotes_on_request=report.running and self.capabilities.agent,
             maintenance=report.maintenance,
             maintenance_until=report.maintenance_until,
             fencing_enabled=report.fencing_enabled,

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about a DRBD device or a shared disk. A disk that is merely behind is reported as a standby.
-
-This module util is private to the collection.
-"""
+"""Findings about a DRBD device or a shared disk. A disk that is merely behind is reported as a standby."""
 
 from __future__ import annotations
 

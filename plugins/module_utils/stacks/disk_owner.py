@@ -5,8 +5,6 @@
 
 A file system stores numeric IDs, and Debian assigns them in the order of installation. On two nodes with different
 histories, one may therefore be unable to start the service on the files that the other has written.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

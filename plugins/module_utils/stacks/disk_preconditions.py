@@ -5,8 +5,6 @@
 
 These checks run before a node is touched, because nothing that a deploy installs would help. The contents of the disk
 are not known yet; the role checks them before it installs anything.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

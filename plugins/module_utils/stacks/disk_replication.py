@@ -6,8 +6,6 @@
 The node that runs the service is the primary. The other is a standby if its disk is up, it is streaming if it would
 have every commit now, and its lag is what its disk still lacks. A shared disk has no second copy: there a node is
 streaming if it sees the same file system and is an online member.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the results of the modules drbd_info and shared_disk_info.
-
-This module util is private to the collection.
-"""
+"""Parses the results of the modules drbd_info and shared_disk_info."""
 
 from __future__ import annotations
 

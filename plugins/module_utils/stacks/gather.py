@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gathers the facts of this database node, for the module server_info and the command ``pgha``.
-
-This module util is private to the collection.
-"""
+"""Gathers the facts of this database node, for the module server_info and the command ``pgha``."""
 
 from __future__ import annotations
 
@@ -25,7 +22,7 @@ from ..migrations import instance_files
 from ..migrations.lower_limits import can_lower
 from ..migrations.resource_agent import last_synchronous_standby
 from ..model.codes import Code
-from ..model.service import Role
+from ..model.service import Condition, Role
 from ..node import config
 from ..node.monitoring.backup_watch import local_state
 from ..node.state import inspection, snapshot
@@ -33,11 +30,13 @@ from ..pacemaker.state import STOPPED
 from ..postgres import info as postgres
 from ..postgres.instance import Instance
 from ..postgres.local import disk_probe
+from ..postgres.local.processes import Processes
 from ..postgres.rebuild import pgdata_layout
 from ..storage.drbd import state as drbd
 from ..storage.shared_disk.gateway import SharedDisk
 from ..upgrade.places import JOURNAL
 from . import drift, fence_probe, managers
+from .node_facts import NAMED_CONDITIONS
 
 UNIT_PROPERTIES = ("LoadState", "ActiveState", "User", "Group")
 
@@ -95,6 +94,22 @@ def owner(user: str, group: str) -> dict[str, Any]:
     return {"user": user, "group": group or user, "users": users, "groups": groups} if user else {}
 
 
+def condition(service: dict[str, Any], data_directory: Path) -> Condition:
+    """Return what the role of PostgreSQL does not show.
+
+    :param service: its facts.
+    """
+    problem = service.get("problem", "")
+    if problem in NAMED_CONDITIONS:
+        return NAMED_CONDITIONS[problem]
+    if service.get("role") != Role.NOT_ANSWERING:
+        return Condition.NORMAL
+    if Processes(data_directory).status() in ("starting", "stopping"):
+        return Condition.STARTING_OR_STOPPING
+    # libpq has no SQLSTATE for a refused connection.
+    return Condition.CONNECTIONS_EXHAUSTED if "too many clients" in problem else Condition.NORMAL
+
+
 def rejoin() -> dict[str, Any]:
     """Return the state of the automatic rejoin, if it has anything to do."""
     state = snapshot.read(time.monotonic())
@@ -150,6 +165,7 @@ def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
+        found["postgres"]["condition"] = condition(found["postgres"], Path(place["data_directory"])).name
         found["postgres"]["can_lower"] = can_lower()
     found["crm"], cluster, observed = managers.look(params["manager"], name, runner)
     if observed is not None and params["postgres"]:

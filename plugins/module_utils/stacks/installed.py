@@ -4,8 +4,6 @@
 """Reads which cluster a host belongs to, and its secrets, from the files that its services use.
 
 Every release has written these files, and they can be read while nothing runs.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the facts that the module server_info returns on every stack: the service, the disk and the fence checks.
-
-This module util is private to the collection.
-"""
+"""Parses the facts that the module server_info returns on every stack: the service, the disk and the fence checks."""
 
 from __future__ import annotations
 
@@ -38,25 +35,24 @@ from .disks import read_disk
 
 Facts = Mapping[str, Any]
 
+NAMED_CONDITIONS = {REPLAYS: Condition.REPLAYING, HALF_REWOUND: Condition.REWIND_INTERRUPTED}
 _RUNNING_AS = {State.PRIMARY.value: Role.PRIMARY, State.STANDBY.value: Role.STANDBY}
 
 
-def _condition(problem: str) -> Condition:
-    if problem.endswith(("starting up", "shutting down")):
-        return Condition.STARTING_OR_STOPPING
-    if "too many clients" in problem:
-        return Condition.CONNECTIONS_EXHAUSTED
-    return {REPLAYS: Condition.REPLAYING, HALF_REWOUND: Condition.REWIND_INTERRUPTED}.get(problem, Condition.NORMAL)
+def _condition(postgres: Facts) -> Condition:
+    """A peer of release 0.4.0 sends none, but names the two conditions that a promotion depends on by constants."""
+    if "condition" in postgres:
+        return Condition[postgres["condition"]]
+    return NAMED_CONDITIONS.get(postgres.get("problem") or "", Condition.NORMAL)
 
 
 def _service(postgres: Facts) -> ServiceState:
-    problem = str(postgres.get("problem") or "")
     return ServiceState(
         role=Role(postgres.get("role") or Role.UNKNOWN),
-        condition=_condition(problem),
+        condition=_condition(postgres),
         running=bool(postgres.get("running")),
         unit=str(postgres.get("unit") or ""),
-        problem=problem,
+        problem=str(postgres.get("problem") or ""),
         port_taken_by=str(postgres.get("elsewhere") or ""),
         longest_transaction_seconds=float(postgres.get("longest_transaction_seconds") or 0),
         base_backups=int(postgres.get("backups") or 0),

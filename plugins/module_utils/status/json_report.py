@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renders a status as JSON data. The keys and enumerated values are public; the module cluster_status documents them.
-
-This module util is private to the collection.
-"""
+"""Renders a status as JSON data. The keys and enumerated values are public, and in the reference."""
 
 from __future__ import annotations
 

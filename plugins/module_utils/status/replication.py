@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about standbys, redundancy and blocked writes.
-
-This module util is private to the collection.
-"""
+"""Findings about standbys, redundancy and blocked writes."""
 
 from __future__ import annotations
 
@@ -18,7 +15,12 @@ from ..model.findings import Finding
 from ..model.manager import Commits
 from ..model.rehearsal import PROMOTION, REJOIN
 from .fencing import cannot_be_fenced
-from .stopped_nodes import needs_manual_failover
+
+
+def needs_manual_failover(cluster: ClusterState, node: NodeState) -> bool:
+    """Return whether the node can become primary only if the operator accepts the possible loss of commits."""
+    alone = cluster.manager.connected == [node.name]
+    return cluster.manager.promotes_on_request or (not cluster.primaries and alone and not node.member.has_all_commits)
 
 
 def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:

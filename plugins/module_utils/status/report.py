@@ -8,8 +8,6 @@ commands ``pgha status`` and ``pgha check``, the metrics and the health routes. 
 
 Configuration is never taken as proof. A node is primary because PostgreSQL there reports it, and holds a VIP because
 it has the address. Only for an unreachable node is a cluster manager with quorum trusted, and a finding says so.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -21,7 +19,7 @@ from dataclasses import dataclass, replace
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding, actions, problems
-from . import backups, data, fencing, manager, nodes, quorum, recovery_advice, replication, settings, site, vips, vitals
+from . import backups, fencing, manager, nodes, replication, settings, site, vips, vitals
 from . import primary as primaries
 
 
@@ -60,8 +58,8 @@ def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Find
     yield from nodes.findings(cluster)
     if primary:
         yield from replication.findings(cluster, primary)
-    yield from data.findings(cluster)
-    yield from quorum.findings(cluster)
+    yield from vitals.data_directories(cluster)
+    yield from manager.quorum(cluster)
     for topic in (Topic.PRIMARY, Topic.NODES, Topic.REPLICATION, Topic.DATA, Topic.QUORUM):
         yield from cluster.stack_findings_on(topic)
     yield from manager.findings(cluster)
@@ -90,7 +88,7 @@ def _health(cluster: ClusterState, primary: NodeState | None, findings: Sequence
 
 def _of_standby_cluster(cluster: ClusterState) -> Status:
     """It is redundant if it would still follow its source after the loss of a node."""
-    findings = [*site.findings(cluster), *data.findings(cluster), *vitals.findings(cluster)]
+    findings = [*site.findings(cluster), *vitals.data_directories(cluster), *vitals.findings(cluster)]
     findings += fencing.findings(cluster) if cluster.manager.running else ()
     health = Health.DEGRADED if problems(findings) else Health.OK
     return Status(cluster, health, None, len(site.streaming(cluster)) > 1, tuple(dict.fromkeys(findings)))
@@ -101,11 +99,11 @@ def assess(cluster: ClusterState) -> Status:
     if cluster.follows:
         return _of_standby_cluster(cluster)
     primary = primaries.primary_of(cluster)
-    findings = recovery_advice.revise(cluster, list(_findings(cluster, primary)), has_primary=primary is not None)
+    findings = primaries.revise(cluster, list(_findings(cluster, primary)), has_primary=primary is not None)
     if _health(cluster, primary, findings) is Health.DOWN and not actions(findings):
         # A cluster that is down has at least the finding about its primary or its write VIP.
         cause = next(one for one in findings if one.code.topic in (Topic.PRIMARY, Topic.VIPS))
-        findings[findings.index(cause)] = replace(cause, action=recovery_advice.fallback_action(cluster))
+        findings[findings.index(cause)] = replace(cause, action=primaries.fallback_action(cluster))
     findings += cluster.stack_findings_on(Topic.DRIFT)
     redundant = primary is not None and replication.is_redundant(cluster, primary)
     return Status(cluster, _health(cluster, primary, findings), primary, redundant, tuple(dict.fromkeys(findings)))

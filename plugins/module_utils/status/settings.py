@@ -4,8 +4,6 @@
 """Findings about PostgreSQL's settings, wherever they were set, and about the user's replication slots.
 
 A problem breaks a guarantee of the cluster and degrades it. A warning is a cost that a DBA may have chosen.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

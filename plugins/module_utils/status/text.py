@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renders a status as text for the operator.
-
-This module util is private to the collection.
-"""
+"""Renders a status as text for the operator."""
 
 from __future__ import annotations
 
@@ -87,7 +84,8 @@ def details(cluster: ClusterState) -> Iterator[str]:
     """Describe the VIPs, the disks and the quorum."""
     if cluster.follows:
         for node in (node for node in cluster.nodes if node.site.streaming):
-            delay = f", with an apply delay of {node.site.apply_delay_seconds} s" * bool(node.site.apply_delay_seconds)
+            seconds = node.site.apply_delay_seconds
+            delay = f", with an apply delay of {seconds} s" if seconds else ""
             yield f"{node.name} gets its WAL from {node.site.upstream or 'the repository'}{delay}"
         yield "there are no VIPs and no backups until the cluster is promoted"
         return
@@ -95,8 +93,8 @@ def details(cluster: ClusterState) -> Iterator[str]:
     for vip in vips_of(cluster):
         yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
     for node in (node for node in cluster.nodes if node.is_standby and cluster.capabilities.streaming):
-        if (seconds := node.vitals.promotion_seconds) is not None:
-            estimate = f"about {seconds:.0f} s" if seconds >= 1 else "less than 1 s"
+        if (replay := node.vitals.promotion_seconds) is not None:
+            estimate = f"about {replay:.0f} s" if replay >= 1 else "less than 1 s"
             yield f"a promotion of {node.name} would replay WAL for {estimate}"
     yield from (node.vitals.move_view.describe() for node in cluster.nodes if node.vitals.move)
     yield from disk_lines(cluster)

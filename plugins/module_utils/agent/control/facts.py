@@ -4,8 +4,6 @@
 """Converts the agent's status to a report in the terms of the model.
 
 Pure. Only a recent heartbeat counts as the peer's state, and a silent peer is never reported as off (S3).
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The agent's status as plain data, which ``status``, ``check`` and the playbooks read.
 
 Pure: everything comes from the last observation and the state record. The keys are a public interface.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backups in the observer: their state for the metrics, and an event for each new problem.
-
-This module util is private to the collection.
-"""
+"""The backups in the observer: their state for the metrics, and an event for each new problem."""
 
 from __future__ import annotations
 
@@ -23,7 +20,7 @@ def local_state() -> BackupState | None:
 
 
 def _key(finding: Finding) -> str:
-    return finding.code.code + " second" * finding.message.startswith(OF_SECOND)
+    return f"{finding.code.code} second" if finding.message.startswith(OF_SECOND) else finding.code.code
 
 
 def events(state: BackupState, reported: list[str], name: str, *, primary: bool) -> Iterator[Event]:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Derives events from the successive states of a node. One node reports each event, so that an alert comes once.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The answers of the health service. The paths and status codes are those of Patroni's REST API.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """``pgha check``: a node's state as the result of a Nagios plugin.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does the host still have the programs, the services and the mounts that the cluster needs?
-
-This module util is private to the collection.
-"""
+"""Does the host still have the programs, the services and the mounts that the cluster needs?"""
 
 from __future__ import annotations
 
@@ -37,12 +34,13 @@ def programs(config: NodeConfig) -> Iterator[Obstacle]:
     """A running server does not miss them."""
     tools = {
         RESTART: ("postgres", "pg_ctl", "pg_controldata"),
-        REJOIN: ("pg_rewind", "pg_basebackup") * config.streaming,
+        REJOIN: ("pg_rewind", "pg_basebackup") if config.streaming else (),
     }
     needed = [(operation, config.instance.binaries / name) for operation, names in tools.items() for name in names]
     if (config.instance.config / start_guard.NAME).exists() and not config.patroni:
         needed.append((RESTART, start_guard.PROGRAM))
-    needed += [(PROMOTION, RESOURCE_AGENT)] * RESOURCE_AGENT.parent.exists() * config.streaming
+    if config.streaming and RESOURCE_AGENT.parent.exists():
+        needed.append((PROMOTION, RESOURCE_AGENT))
     for operation, path in needed:
         if not path.exists():
             yield Obstacle(operation, f"{path} is missing")

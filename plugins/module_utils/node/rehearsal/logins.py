@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Could the cluster's roles log in, and do their jobs? A session that is already open says nothing about that.
-
-This module util is private to the collection.
-"""
+"""Could the cluster's roles log in, and do their jobs? A session that is already open says nothing about that."""
 
 from __future__ import annotations
 
@@ -65,7 +62,9 @@ def needed(config: NodeConfig) -> list[Login]:
     roles, found = _roles(config), [Login(PROMOTION, SUPERUSER, "postgres", "peer")]
     found += [Login(PROMOTION, sessions.ROLE, name, "peer") for name in ("postgres", sessions.DATABASE) if config.agent]
     for node, address in config.peers.items() if config.standby else ():
-        for job, database in (("replication", "replication"), ("rewind", "postgres")) * (node != config.name):
+        if node == config.name:
+            continue
+        for job, database in (("replication", "replication"), ("rewind", "postgres")):
             found.append(Login(REJOIN, roles[job], database, "scram-sha-256", address, node))
     return found
 
@@ -90,7 +89,7 @@ def _rules(config: NodeConfig, rules: Sequence[Sequence[Any]]) -> Iterator[Obsta
         return
     for login in needed(config):
         method = next((rule[-2] for rule in rules if _matches(rule, login)), "reject")
-        if method not in (login.method, "trust", *["md5"] * bool(login.address)):
+        if method not in (login.method, "trust") and not (login.address and method == "md5"):
             where = f"from {login.node}" if login.node else "over the socket"
             yield Obstacle(login.operation, f"its pg_hba.conf does not admit {login.role} {where} with {login.method}")
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Would PostgreSQL start with the files that are on disk? PostgreSQL itself answers, on an empty stand-in for its data.
-
-This module util is private to the collection.
-"""
+"""Would PostgreSQL start with the files on disk? PostgreSQL itself answers, on an empty stand-in for its data."""
 
 from __future__ import annotations
 
@@ -63,7 +60,7 @@ def trial(config: NodeConfig, lines: Sequence[Line], runner: Runner) -> str:
         (own / "global").mkdir()
         # Files that a setting may name by a relative path.
         beside = [path for path in data.iterdir() if path.is_file()] if has_data else []
-        for path in (*beside, *[data / "global/pg_control"] * has_data):
+        for path in (*beside, data / "global/pg_control") if has_data else ():
             if not path.name.startswith(("postmaster.", "postgresql.")):
                 (own / path.relative_to(data)).symlink_to(path)
         for path in (own / "postgresql.conf", own / auto_conf.NAME, own / "global", own):

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Repeats the rehearsal for pgha-observer, and asks the other candidates for theirs. No cluster manager reads either.
-
-This module util is private to the collection.
-"""
+"""Repeats the rehearsal for pgha-observer, and asks the other candidates for theirs. No cluster manager reads them."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names what makes a node sick, on every stack: its disks, suspended processes, and slow commits.
-
-This module util is private to the collection.
-"""
+"""Names what makes a node sick, on every stack: its disks, suspended processes, and slow commits."""
 
 from __future__ import annotations
 
@@ -99,7 +96,10 @@ class Ailments:
         self.commit_seconds = mean = round(sum(self._waits) / len(self._waits), 4) if awaited else None
         # Not for one short stall, and with hysteresis.
         often = sum(wait > SLOW_COMMIT_SECONDS for wait in self._waits) > COMMIT_SAMPLES / 4
-        self._slow = (mean or 0) > SLOW_COMMIT_SECONDS / (1 + self._slow) and (self._slow or often)
+        if self._slow:
+            self._slow = (mean or 0) > SLOW_COMMIT_SECONDS / 2
+        else:
+            self._slow = often and (mean or 0) > SLOW_COMMIT_SECONDS
 
     def read(self, sick: Mapping[str, str]) -> dict[str, str]:
         """Publish the state of the disks, and return the messages by the code of their finding.
@@ -117,6 +117,6 @@ class Ailments:
             Code.DISK_FAILING: [disk.describe(name, now) for disk in disks if disk.error],
             Code.PROCESS_STOPPED: [f"{process} on {name} is suspended" for process in self._lasting[:5]],
             Code.NODE_SICK: [f"{node} was sick: {why}" for node, why in sick.items()],
-            Code.COMMITS_SLOW: [wait] * self._slow,
+            Code.COMMITS_SLOW: [wait] if self._slow else [],
         }
         return {code.code: "; ".join(messages) for code, messages in found.items() if messages}

@@ -4,8 +4,6 @@
 """The state of a node, which pgha-observer publishes and the health service and the command ``pgha`` read.
 
 Readers never query PostgreSQL or the cluster manager, so no number of them can disturb a failover.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The inventory rules of the stacks ``keepalived`` and ``vote``, on which pgha-agent decides.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

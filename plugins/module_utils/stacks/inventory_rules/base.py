@@ -4,8 +4,6 @@
 """The interface through which inventory validation applies the rules of one stack.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The inventory rules of the stacks ``pacemaker`` and ``drbd``, which use Corosync for quorum and fencing.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState, Slot
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import backup
-from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, data, settings
+from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, settings, vitals
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 
 HEALTHY = BackupState(True, label="A", backup_age=10, oldest_age=10, queue_bytes=1, max_age=100, max_verified_age=500)
@@ -85,4 +85,4 @@ def test_a_slot_is_safe_only_with_a_usable_copy(failover, copy, said):
 def test_failing_archiving_is_reported_unless_a_backup_finding_explains_it(change, reported):
     node = pair(primary=change).nodes[1]
     cluster = cluster_of([replace(node, service=replace(node.service, archive_backlog=3))])
-    assert ("archiving_failing" in [one.code.code for one in data.findings(cluster)]) == reported
+    assert ("archiving_failing" in [one.code.code for one in vitals.data_directories(cluster)]) == reported

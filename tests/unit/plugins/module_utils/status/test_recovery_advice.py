@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_extent import Extent
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
-from ansible_collections.pgha.cluster.plugins.module_utils.status.recovery_advice import fallback_action
+from ansible_collections.pgha.cluster.plugins.module_utils.status.primary import fallback_action
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, discover, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import EXPECTED, crm, node
 from hypothesis import event, given, settings
@@ -113,7 +113,7 @@ def test_the_node_that_is_named_has_every_commit(nodes: dict[str, Node], role: s
     complete = {name for name, one in nodes.items() if one.commits == everything}
     event(f"{len(complete)} of {len(nodes)} complete")
     servers = [found(name, one.wal(), role) for name, one in nodes.items()]
-    report = told(servers, stack, **({} if stack == "pacemaker" else {"decision": {"action": "nothing"}}))
+    report = told(servers, stack)
     assert report["state"] == "down"
     assert report["next"]
     assert len(targets(report)) == bool(complete)

@@ -104,8 +104,8 @@ def test_a_node_that_is_shutting_down_is_not_to_be_rebuilt_yet() -> None:
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     view["node_attributes"] = {"n2": {"pgha-data": "ready"}}
-    for problem, wait in (("FATAL:  the database system is shutting down", True), ("timeout", False)):
-        silent = {"role": "not answering", "problem": problem}
+    for condition, wait in (("STARTING_OR_STOPPING", True), ("NORMAL", False)):
+        silent = {"role": "not answering", "condition": condition}
         servers = [Answer("n1", True, {"role": "primary"}, view, {}, ()), Answer("n2", True, silent, view, {}, ())]
         steps = status(servers, replace(EXPECTED, stack="pacemaker"))["next"]
         assert ("play rebuild_standby.yml -e pgha_target=n2" in steps) is not wait

@@ -16,15 +16,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.settings import
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.membership import stable
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from ansible_collections.pgha.cluster.plugins.module_utils.status import (
-    data,
     fencing,
     manager,
     nodes,
     primary,
-    quorum,
     replication,
     settings,
-    stopped_nodes,
+    vitals,
 )
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
@@ -49,11 +47,11 @@ def in_manager(cluster: ClusterState, **fields: object) -> ClusterState:
 
 UNSAFE = Settings(assignments=(Assignment("fsync", "off", Origin.ALTER_SYSTEM),))
 CASES = {
-    Code.ARCHIVING_FAILING: (data.findings, lambda one: on_primary(one, service={"archive_backlog": 3})),
+    Code.ARCHIVING_FAILING: (vitals.data_directories, lambda one: on_primary(one, service={"archive_backlog": 3})),
     Code.FENCING_IN_PROGRESS: (fencing.findings, lambda one: in_manager(one, fencing_pending=("n2",))),
     Code.MAINTENANCE_MODE: (manager.findings, lambda one: in_manager(one, maintenance=True)),
     Code.SWITCHOVER_IN_PROGRESS: (manager.findings, lambda one: in_manager(one, maintenance_until="10:00")),
-    Code.WITNESS_NOT_VOTING: (quorum.findings, lambda one: in_manager(one, votes=Votes(3, 2))),
+    Code.WITNESS_NOT_VOTING: (manager.quorum, lambda one: in_manager(one, votes=Votes(3, 2))),
     Code.SERVICE_STOPPED: (nodes.findings, lambda one: on_primary(one, service={"role": Role.STOPPED})),
     Code.SETTING_NOT_DURABLE: (
         lambda one: (f for f in settings.findings(one) if f.action),
@@ -79,7 +77,7 @@ def test_one_fault_gives_one_finding(healthy: ClusterState, code: Code) -> None:
 
 def test_an_inaccessible_shared_disk_is_left_to_the_storage_findings(healthy: ClusterState) -> None:
     cluster = on_primary(healthy, service={"role": Role.DISK_NOT_SEEN})
-    assert not list(stopped_nodes.findings(cluster, cluster.nodes[0]))
+    assert not list(nodes.findings(cluster))
 
 
 def test_a_missing_witness_vote_blocks_membership_changes(healthy: ClusterState) -> None:
