@@ -14,10 +14,10 @@ from pathlib import Path
 
 from ...agent.monitor.sessions import HELPER
 from ...common.runner import Runner, as_user
+from ...common.system.proc import text_of
 from ...model.rehearsal import PROMOTION, REBOOT, REJOIN, RESTART, Obstacle
 from ...postgres.config import start_guard
 from ...postgres.disk_space import data_places, mounts_of
-from ...postgres.shutdown import text_of
 from ..config import NodeConfig
 from .logins import AGENT_USER
 

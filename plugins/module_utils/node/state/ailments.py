@@ -5,20 +5,19 @@
 
 from __future__ import annotations
 
-import os
 import re
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
+from ...common.system.proc import pids, stat_of, text_of
 from ...common.timeouts import hang_seconds
 from ...model.codes import Code
 from ...postgres.local import disk_probe
 from ...postgres.local.backlog import Backlog
 from ...postgres.local.poll import Row
 from ...postgres.local.processes import Processes
-from ...postgres.shutdown import text_of
 from ...runtime.loop import Worker
 from ..config import NodeConfig
 
@@ -26,15 +25,6 @@ SEARCH_SECONDS = 4.0
 SLOW_COMMIT_SECONDS, COMMIT_SAMPLES = 0.1, 20
 UNIT = re.compile(r"(?m):([^:\n]*)/system.slice/(pgha-[\w-]+|pacemaker|corosync[\w-]*|patroni|keepalived)\.service$")
 AUXILIARY = re.compile(r"postgres: (?:\S+: )?(checkpointer|background writer|wal(?:writer|sender|receiver)|startup)")
-
-
-def _is_suspended(pid: str) -> bool:
-    """Without pathlib, which would cost several times as much for each process of the host."""
-    try:
-        with open(f"/proc/{pid}/stat", "rb", buffering=0) as file:  # noqa: PTH123
-            return file.read(100).rpartition(b")")[2].startswith(b" T")
-    except OSError:
-        return False
 
 
 def cluster_unit(groups: str, of_init: str) -> str:
@@ -47,7 +37,7 @@ def cluster_unit(groups: str, of_init: str) -> str:
 
 def suspended_processes(postgres: Processes) -> Iterator[str]:
     """Describe each process of PostgreSQL or of the cluster that has had a SIGSTOP."""
-    for pid in (int(one.name) for one in os.scandir("/proc") if one.name.isdigit() and _is_suspended(one.name)):
+    for pid in (pid for pid in pids() if (stat := stat_of(pid)) and stat.state == "T"):
         if postgres.includes(pid):
             title = postgres.title(pid)
             other = "backend" if title.startswith("postgres: ") else "postmaster"
