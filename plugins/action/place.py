@@ -1,52 +1,58 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the module of the same name: gives it the code, and signs its certificates."""
+"""Runs ``common.deploy.placement`` on a host, and signs the certificates that it requests."""
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
+from ansible.module_utils.secrets import register_secrets
 
 from ..module_utils.common.deploy.certificates import key_identifiers, sign
-from ..module_utils.common.deploy.releases import pack, read_sources
+from . import _node
+
+CALL = "common.deploy.placement.place"
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
+class ActionModule(_node.ActionModule):
     """Runs on the controller."""
 
     _VALID_ARGS = frozenset({"account", "programs", "files", "services"})
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module, and again from each certificate that it requests."""
-        super().run(tmp, task_vars)
-        # Otherwise the module would write its arguments to the host's system log.
-        variables: dict[str, Any] = {**(task_vars or {}), "ansible_no_target_syslog": True}
-        given = self._task.args
-        entries = [part for entry in given.get("files", ()) for part in _expand(entry, variables["inventory_hostname"])]
-        files = list(map(_for_the_host, entries))
-        arguments = {**given, "files": files}
-        if "programs" in given:
-            arguments["sources"] = pack(read_sources(Path(__file__).resolve().parents[1] / "module_utils"))
-        results = [self._execute_module(module_args=arguments, task_vars=variables)]
+        """Call the function, and again from each certificate that it requests."""
+        super(_node.ActionModule, self).run(tmp, task_vars)
+        given, variables = self._task.args, task_vars or {}
+        host = variables["inventory_hostname"]
+        entries = [part for entry in _that_apply(given.get("files", [])) for part in _expand(entry, host)]
+        register_secrets(one["content"] for one in entries if boolean(one.get("secret", False)) and one.get("content"))
+        files, services = list(map(_for_the_host, entries)), _that_apply(given.get("services", []))
+        results = [self.call(CALL, {**given, "files": files, "services": services}, variables)]
         while request := results[-1].pop("request", None):
             index = [entry["path"] for entry in entries].index(request["path"])
             files[index]["certificate"]["signed"] = _signed(request, entries[index]["certificate"])
-            arguments = {"files": files[index:], "services": given.get("services", [])}
-            results.append(self._execute_module(module_args=arguments, task_vars=variables))
-        merged = {key: [one for result in results for one in result.get(key, ())] for key in ("placed", "diff")}
-        changed = any(result.get("changed") for result in results)
-        return {**results[-1], **merged, "changed": changed}
+            results.append(self.call(CALL, {"files": files[index:], "services": services}, variables))
+        return {
+            **results[-1],
+            "changed": any(result.get("changed") for result in results),
+            "placed": [path for result in results for path in result.get("placed", ())],
+            "diff": [part for result in results for part in result.get("diff", ()) if self._task.diff],
+        }
+
+
+def _that_apply(entries: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    return [
+        {key: value for key, value in entry.items() if key != "only_if"}
+        for entry in entries
+        if boolean(entry.get("only_if", True))
+    ]
 
 
 def _expand(entry: dict[str, Any], host: str) -> list[dict[str, Any]]:
     """Return an entry, with the defaults of a certificate. The user's own certificate is two plain files."""
-    if not boolean(entry.get("only_if", True)):
-        return []
     if entry.get("state") != "certificate":
         return [entry]
     wanted = {"common_name": host, "days": 3650, "renew_days": 1825, "renew": False, **entry["certificate"]}

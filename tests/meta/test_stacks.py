@@ -86,11 +86,12 @@ def test_both_agent_stacks_have_the_same_defaults() -> None:
 def test_a_stack_stores_the_facts_that_the_playbooks_read(stack: str, verb: str, fact: str) -> None:
     own = _tasks(stack, verb)
     tasks = [task for role, entry in _included_roles(own) if role in SHARED for task in _tasks(role, entry)] + own
-    [reader] = [task for task in tasks if "pgha.cluster.server_info" in task]
+    [reader] = [task for task in tasks if task.get("pgha.cluster._node", {}).get("call") == "stacks.survey.read"]
     stored = [task[f"{stack}_{fact}"] for task in own if f"{stack}_{fact}" in task]
-    assert reader["register"] == f"{stack}_{fact}" or reader["register"] in str(stored)
+    [registered] = [reader["register"]] if isinstance(reader["register"], str) else reader["register"]
+    assert registered == f"{stack}_{fact}" or registered in str(stored)
     fences = not stack_named(stack.removeprefix("stack_")).capabilities.lease
-    arguments = reader["pgha.cluster.server_info"]
+    arguments = reader["pgha.cluster._node"]["with"]
     assert set(arguments) >= {"name", "manager", "postgres"}
     assert ("fence_devices" in arguments, "'settings'" in str(tasks)) == (
         verb == "observe" and fences,

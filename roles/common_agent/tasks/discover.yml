@@ -6,17 +6,16 @@
   ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Read the state of PostgreSQL and pgha-agent
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: agent
-    postgres: "{{ __postgresql_place }}"
-  register: __common_agent_info
-
-# An unreachable node gets an empty state.
-- name: Add the configured settings to the node state
-  ansible.builtin.set_fact:
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: agent
+      postgres: "{{ __postgresql_place }}"
+  register:
+    # An unreachable node gets an empty state.
     __common_agent_info: >-
-      {{ {} if __common_agent_info.server is not defined else __common_agent_info.server
-      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
+      {} if _task.result.server is not defined else _task.result.server
+      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release})
   vars:
     postgresql_settings: "{{ __common_agent_settings }}"

@@ -8,7 +8,7 @@
     public: true
 
 - name: Load the fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: devices
     public: true
@@ -16,13 +16,15 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
 
 - name: Read the status of PostgreSQL, pgha-agent and the peer's fence devices
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: agent
-    postgres: "{{ __postgresql_place }}"
-    fence_devices: "{{ fencing_primitives }}"
-    drift:
-      stack: keepalived
-      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-      config_directory: "{{ postgresql_config_directory }}"
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: agent
+      postgres: "{{ __postgresql_place }}"
+      fence_devices: "{{ fencing_primitives }}"
+      drift:
+        stack: keepalived
+        record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        config_directory: "{{ postgresql_config_directory }}"
   register: __common_agent_observed

@@ -13,9 +13,10 @@
 
 # A running timer must be restarted to read a changed schedule.
 - name: Start and enable the verification timer
-  pgha.cluster.daemon:
-    name: pgha-drbd-verify.timer
-    files: [/etc/systemd/system/pgha-drbd-verify.timer]
+  pgha.cluster.place:
+    services:
+      - name: pgha-drbd-verify.timer
+        files: [/etc/systemd/system/pgha-drbd-verify.timer]
   when: drbd_verify_schedule != ''
 
 - name: Stop and disable the verification timer

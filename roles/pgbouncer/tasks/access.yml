@@ -14,7 +14,8 @@
           - {path: "{{ __pgbouncer_directory }}/hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'hba.conf.j2') }}"}
 
     - name: Reload PgBouncer
-      pgha.cluster.daemon:
-        name: "{{ __pgbouncer_unit | basename }}"
-        files: ["{{ __pgbouncer_directory }}/hba.conf"]
-        on_change: reloaded
+      pgha.cluster.place:
+        services:
+          - name: "{{ __pgbouncer_unit | basename }}"
+            files: ["{{ __pgbouncer_directory }}/hba.conf"]
+            on_change: reloaded

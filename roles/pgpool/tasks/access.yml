@@ -14,7 +14,8 @@
           - {path: "{{ __pgpool_directory }}/pool_hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pool_hba.conf.j2') }}"}
 
     - name: Reload Pgpool-II
-      pgha.cluster.daemon:
-        name: "{{ __pgpool_unit | basename }}"
-        files: ["{{ __pgpool_directory }}/pool_hba.conf"]
-        on_change: reloaded
+      pgha.cluster.place:
+        services:
+          - name: "{{ __pgpool_unit | basename }}"
+            files: ["{{ __pgpool_directory }}/pool_hba.conf"]
+            on_change: reloaded

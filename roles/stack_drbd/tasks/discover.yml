@@ -9,22 +9,20 @@
   when: not (__stack_drbd_unit | bool)
 
 - name: Read the state of the service, Pacemaker and the disk
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: pacemaker
-    postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
-    unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
-    drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
-    shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
-  register: __stack_drbd_info
-
-# The registered result is cleared because every later task copies all host variables. An unreachable node gets an empty state.
-- name: Store the node state
-  ansible.builtin.set_fact:
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: pacemaker
+      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
+      unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
+      drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
+      shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
+  register:
+    # An unreachable node gets an empty state.
     stack_drbd_discovered: >-
-      {{ {} if __stack_drbd_info.server is not defined else __stack_drbd_info.server | combine({} if __stack_drbd_unit | bool else
-      {'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
-    __stack_drbd_info: {}
+      {} if _task.result.server is not defined else _task.result.server
+      | combine({} if __stack_drbd_unit | bool else {'settings': __postgresql_wanted, 'version': __postgresql_release})
 
 - name: Refuse a separate WAL directory
   ansible.builtin.fail:

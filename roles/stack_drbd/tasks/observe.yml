@@ -9,7 +9,7 @@
   when: not (__stack_drbd_unit | bool)
 
 - name: Load the fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: devices
     public: true
@@ -17,17 +17,19 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
 
 - name: Read the status of the service, Pacemaker, the disk and the peer's fence devices
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: pacemaker
-    postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
-    unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
-    drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
-    shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
-    fence_devices: "{{ fencing_primitives }}"
-    watchdog: "{{ pgha_config.watchdog | length > 0 }}"
-    drift:
-      stack: drbd
-      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-      config_directory: "{{ omit if __stack_drbd_unit | bool else postgresql_config_directory }}"
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: pacemaker
+      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
+      unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
+      drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
+      shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
+      fence_devices: "{{ fencing_primitives }}"
+      watchdog: "{{ pgha_config.watchdog | length > 0 }}"
+      drift:
+        stack: drbd
+        record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        config_directory: "{{ omit if __stack_drbd_unit | bool else postgresql_config_directory }}"
   register: stack_drbd_observed

@@ -9,16 +9,14 @@
     public: true
 
 - name: Read the state of PostgreSQL and Pacemaker
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: pacemaker
-    postgres: "{{ __postgresql_place }}"
-  register: __stack_pacemaker_info
-
-# The registered result is cleared because every later task copies all host variables. An unreachable node gets an empty state.
-- name: Store the node state
-  ansible.builtin.set_fact:
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: pacemaker
+      postgres: "{{ __postgresql_place }}"
+  register:
+    # An unreachable node gets an empty state.
     stack_pacemaker_discovered: >-
-      {{ {} if __stack_pacemaker_info.server is not defined else __stack_pacemaker_info.server
-      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
-    __stack_pacemaker_info: {}
+      {} if _task.result.server is not defined else _task.result.server
+      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release})

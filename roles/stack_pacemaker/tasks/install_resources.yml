@@ -24,6 +24,6 @@
 
 # The primary comes last, in `start`: a standby with the resource agent of release 0.2.0 would not notice that it was dropped.
 - name: Install the resource agent on the standbys
-  pgha.cluster.node_code:
+  pgha.cluster.place:
     programs: "{{ {__stack_pacemaker_agent: 'ocf.entry'} }}"
   when: not __stack_pacemaker_promoted_here and not pgha_data_plan.first

@@ -8,7 +8,7 @@
     public: true
 
 - name: Load the fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: devices
     public: true
@@ -16,16 +16,18 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
 
 - name: Read the status of PostgreSQL, Pacemaker and the peers' fence devices
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: pacemaker
-    postgres: "{{ __postgresql_place }}"
-    fence_devices: "{{ fencing_primitives }}"
-    watchdog: "{{ pgha_config.watchdog | length > 0 }}"
-    drift:
-      stack: pacemaker
-      mode: "{{ pgha_config.replication_mode }}"
-      vips: "{{ pgha_topology.virtual | list }}"
-      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-      config_directory: "{{ postgresql_config_directory }}"
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: pacemaker
+      postgres: "{{ __postgresql_place }}"
+      fence_devices: "{{ fencing_primitives }}"
+      watchdog: "{{ pgha_config.watchdog | length > 0 }}"
+      drift:
+        stack: pacemaker
+        mode: "{{ pgha_config.replication_mode }}"
+        vips: "{{ pgha_topology.virtual | list }}"
+        record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        config_directory: "{{ postgresql_config_directory }}"
   register: stack_pacemaker_observed

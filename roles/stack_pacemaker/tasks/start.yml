@@ -32,7 +32,7 @@
   when: pgha_config.watchdog | length > 0
 
 - name: Install the resource agent on the primary
-  pgha.cluster.node_code:
+  pgha.cluster.place:
     programs: "{{ {__stack_pacemaker_agent: 'ocf.entry'} }}"
   when: __stack_pacemaker_promoted_here
 

@@ -5,16 +5,14 @@
   ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Read the state of PostgreSQL, Patroni and ZooKeeper
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: patroni
-    postgres: "{{ __postgresql_place }}"
-  register: __stack_patroni_info
-
-# An unreachable node gets an empty state. The source is cleared because every later task copies all host variables.
-- name: Store the node state
-  ansible.builtin.set_fact:
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: patroni
+      postgres: "{{ __postgresql_place }}"
+  register:
+    # An unreachable node gets an empty state.
     stack_patroni_discovered: >-
-      {{ {} if __stack_patroni_info.server is not defined else __stack_patroni_info.server
-      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
-    __stack_patroni_info: {}
+      {} if _task.result.server is not defined else _task.result.server
+      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release})

@@ -8,12 +8,14 @@
     public: true
 
 - name: Read the status of PostgreSQL, Patroni and ZooKeeper
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: patroni
-    postgres: "{{ __postgresql_place }}"
-    drift:
-      stack: patroni
-      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-      config_directory: "{{ postgresql_config_directory }}"
+  pgha.cluster._node:
+    call: stacks.survey.read
+    with:
+      name: "{{ inventory_hostname }}"
+      manager: patroni
+      postgres: "{{ __postgresql_place }}"
+      drift:
+        stack: patroni
+        record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        config_directory: "{{ postgresql_config_directory }}"
   register: stack_patroni_observed

@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import PghaError
-from ..files import FileSpec, sync, write_atomically
+from ..files import FileSpec, sync
 
 ROOT = Path("/usr/lib/pgha")
 PACKAGE = "pgha"
@@ -53,14 +53,8 @@ def read_sources(module_utils: Path) -> Sources:
 
 
 def pack(sources: Sources) -> str:
-    """Return the files as one module argument."""
+    """Return the files as one string."""
     return base64.b64encode(zlib.compress(json.dumps(sources).encode())).decode()
-
-
-def unpack(packed: str) -> Sources:
-    """Undo :func:`pack`."""
-    sources: Sources = json.loads(zlib.decompress(base64.b64decode(packed)))
-    return sources
 
 
 def digest(sources: Sources) -> str:
@@ -133,10 +127,11 @@ class Releases:
         return FileSpec(path=path, owner="root", group="root", mode=0o755, content=text.encode())
 
 
-def install_code(params: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    """Install the release, then the launchers that need it. Takes and returns what the module ``node_code`` does."""
-    releases, sources = Releases(Path(params.get("path", ROOT))), unpack(params["sources"])
-    launchers = [releases.launcher(Path(path), module, sources) for path, module in params["programs"].items()]
+def install_code(
+    releases: Releases, sources: Sources, programs: Mapping[str, str], *, check_mode: bool
+) -> dict[str, Any]:
+    """Install the release, then the launchers that need it. ``programs`` has the module of each by its path."""
+    launchers = [releases.launcher(Path(path), module, sources) for path, module in programs.items()]
     launchers = [launcher for launcher in launchers if not launcher.matches()]
     before, outdated = releases.current(), not releases.is_current(sources)
     if not check_mode:
@@ -160,7 +155,7 @@ def _write_release(release: Path, sources: Sources) -> None:
     for name, text in sources.items():
         path = release / PACKAGE / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        write_atomically(path, text, 0o644)
+        path.write_text(text, encoding="utf-8")
     # Unprivileged programs cannot cache bytecode here, and keepalived starts pgha-agent every second.
     if not compileall.compile_dir(release, quiet=2, invalidation_mode=py_compile.PycInvalidationMode.CHECKED_HASH):
         raise PghaError(
@@ -168,5 +163,5 @@ def _write_release(release: Path, sources: Sources) -> None:
             next_step="check that the node has Python 3.11 or newer and free disk space",
         )
     # After a power cut, the link must not select files that never reached the disk.
-    for path in (*release.rglob("*.pyc"), *release.glob("**/"), release.parent):
+    for path in (*release.rglob("*"), release, release.parent):
         sync(path)

@@ -8,10 +8,10 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy import releases
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy import placement, releases
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.modules import node_code
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 OLD = {"__init__.py": "", "eyes.py": "", "tool.py": "def main(argv):\n    print('old')\n"}
 NEW = {"__init__.py": "", "collector.py": "", "tool.py": "def main(argv):\n    print('new')\n"}
@@ -19,8 +19,7 @@ needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="launchers belong to r
 
 
 def install(root, sources, *, check_mode=False, programs=None):
-    params = {"path": str(root), "sources": releases.pack(sources), "programs": programs or {}}
-    return node_code.install_code(params, check_mode=check_mode)
+    return releases.install_code(releases.Releases(root), sources, programs or {}, check_mode=check_mode)
 
 
 def installed(root):
@@ -108,12 +107,11 @@ def test_a_launcher_for_an_unknown_module_is_refused_first(tmp_path):
     assert not list(tmp_path.iterdir())
 
 
-def test_every_node_program_imports_from_the_release_alone(tmp_path):
-    """Through Ansible, so that the action plugin chooses the files."""
-    task = {"pgha.cluster.node_code": {"path": str(tmp_path / "node")}}
-    done = play_here(tmp_path, {"hosts": "localhost", "gather_facts": False, "tasks": [task]})
-    assert done.returncode == 0, done.stdout + done.stderr
+def test_every_node_program_imports_from_the_release_alone(tmp_path, monkeypatch):
     top = PROJECT / "plugins/module_utils"
+    monkeypatch.setattr(placement, "Releases", lambda: releases.Releases(tmp_path / "node"))
+    changed = [run_call("common.deploy.placement.place", {"programs": {}})["changed"] for _run in range(2)]
+    assert changed == [True, False]
     paths = [*top.glob("agent/**/[a-z]*.py"), *top.glob("daemons/[a-z]*.py"), top / "postgres/shutdown.py"]
     imports = "; ".join("import pgha." + ".".join(path.relative_to(top).with_suffix("").parts) for path in paths)
     program = f"import sys; sys.modules['ansible'] = None; sys.path.insert(0, {str(tmp_path / 'node/current')!r}); "

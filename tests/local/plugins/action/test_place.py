@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``place``: through Ansible where its action has a part, and otherwise alone."""
+"""``place``: through Ansible where its action has a part, and otherwise alone."""
 
 import grp
 import os
@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, run_call
 
 
 class Places:
@@ -32,8 +32,8 @@ class Places:
         return result
 
     def alone(self, *files: dict[str, Any], check_mode: bool = False) -> dict[str, Any]:
-        """Run the module without the action."""
-        return run_module("place", {"files": files}, check_mode=check_mode)
+        """Call the function without the action."""
+        return run_call("common.deploy.placement.place", {"files": files}, check_mode=check_mode)
 
 
 @pytest.fixture(name="places")
@@ -41,7 +41,7 @@ def _places(tmp_path: Path) -> Places:
     return Places(tmp_path)
 
 
-def test_all_files_take_one_module_run_and_a_second_run_changes_nothing(places: Places) -> None:
+def test_all_files_take_no_module_run_and_a_second_run_changes_nothing(places: Places) -> None:
     files = [
         places.one("conf", state="directory", mode="0750"),
         places.one("conf/a", content="grüß dich\n"),
@@ -53,7 +53,7 @@ def test_all_files_take_one_module_run_and_a_second_run_changes_nothing(places: 
     assert list(places.place.iterdir()) == []
     first = places.run(*files)
     assert (first["changed"], first["placed"]) == (True, paths)
-    assert places.runs == ["place"]
+    assert places.runs == []
     assert (places.place / "conf/a").read_text(encoding="utf-8") == "grüß dich\n"
     assert (places.place / "b").stat().st_mode & 0o7777 == 0o755
     second = places.alone(*files)
@@ -120,7 +120,7 @@ def test_a_secret_that_a_validator_quotes_is_masked(places: Places) -> None:
     assert "next password" not in str(done)
 
 
-def test_a_certificate_takes_a_second_run_and_is_there_for_the_files_after_it(places: Places) -> None:
+def test_a_certificate_is_there_for_the_files_after_it(places: Places) -> None:
     request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.crt"
     subprocess.run(request.split(), cwd=places.place, check=True, capture_output=True)
     ca, key = places.place / "ca.crt", (places.place / "ca.key").read_text()
@@ -135,10 +135,10 @@ def test_a_certificate_takes_a_second_run_and_is_there_for_the_files_after_it(pl
     assert places.run(*files, flags=("--check",))["placed"] == paths
     assert not list(places.place.glob("server*"))
     done = places.run(*files)
-    assert (done["placed"], places.runs) == (paths, ["place", "place"])
+    assert done["placed"] == paths
     assert key.splitlines()[1] not in str(done)
     assert (places.place / "server.key").stat().st_mode & 0o777 == 0o600
-    assert (places.run(*files)["changed"], places.runs) == (False, ["place"])
+    assert not places.run(*files)["changed"]
     (places.place / "server.key").chmod(0o644)
     assert places.run(*files)["placed"] == paths[1:2]
 

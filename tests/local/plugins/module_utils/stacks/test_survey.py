@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module server_info: all facts about a node in one run."""
+"""All facts about a node in one call."""
 
 import json
 from collections.abc import Sequence
@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.report import M
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import gather
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module, start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 LINKS = [
     {"ifname": "lo", "addr_info": [{"local": "127.0.0.1", "scope": "host"}, {"local": "::1", "scope": "host"}]},
@@ -86,8 +86,9 @@ def test_the_cluster_manager_is_queried_once(monkeypatch: pytest.MonkeyPatch) ->
 
 def test_a_new_node_reports_what_it_can(monkeypatch: pytest.MonkeyPatch) -> None:
     """A deploy queries it before it installs anything, including the tools that are queried."""
+    monkeypatch.undo()
     monkeypatch.setenv("PATH", "/nowhere")
-    result = start_module("server_info", {"name": "n1", "manager": "pacemaker"})
+    result = run_call("stacks.survey.read", {"name": "n1", "manager": "pacemaker"})
     assert (result["server"]["addresses"], result["server"]["crm"]["cluster_running"]) == ([], False)
 
 
@@ -149,5 +150,5 @@ def test_a_failing_systemctl_is_an_error(tmp_path: Path) -> None:
 
 def test_a_postgresql_node_has_no_unit() -> None:
     unit, postgres = {"unit": "x", "directory": "/"}, {"data_directory": "/", "bin_directory": "/"}
-    result = run_module("server_info", {"name": "n1", "manager": "pacemaker", "unit": unit, "postgres": postgres})
+    result = run_call("stacks.survey.read", {"name": "n1", "manager": "pacemaker", "unit": unit, "postgres": postgres})
     assert "mutually exclusive" in result["msg"]

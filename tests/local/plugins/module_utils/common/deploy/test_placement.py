@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``daemon``, against a fake systemctl."""
+"""The services of ``place``, against a fake systemctl."""
 
 import socket
 import time
@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module, start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, run_call
 from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
+
+PLACE = "common.deploy.placement.place"
 
 
 class Systemd:
@@ -43,9 +45,11 @@ class Systemd:
         return [call for call in self._programs.calls("systemctl") if not call.startswith("show")]
 
     def result(self, *, check_mode: bool = False, **more: str) -> dict[str, object]:
-        """Run the module."""
-        arguments = {"name": "pgha-agent.service", "files": [str(self.file)], **more}
-        return run_module("daemon", arguments, check_mode=check_mode)
+        """Place the unit, and add the ``steps`` of the diff to the result."""
+        service = {"name": "pgha-agent.service", "files": [str(self.file)], **more}
+        result = run_call(PLACE, {"services": [service]}, check_mode=check_mode)
+        steps = [line.split()[1] for part in result.get("diff", ()) for line in part["after"].splitlines()]
+        return {**result, "steps": steps}
 
 
 @pytest.fixture(name="systemd")
@@ -64,7 +68,7 @@ def test_a_newer_file_causes_a_restart_and_check_mode_predicts_it(systemd: Syste
     earlier = time.monotonic() - 60
     systemd.runs(started=earlier, moved=earlier)
     planned = systemd.result(check_mode=True)
-    assert (planned["changed"], planned["steps"], planned["newer"]) == (True, ["restart"], [str(systemd.file)])
+    assert (planned["changed"], planned["steps"]) == (True, ["restart"])
     assert str(systemd.file) in str(planned["diff"])
     assert systemd.done() == []
     assert systemd.result()["steps"] == ["restart"]
@@ -102,23 +106,22 @@ def test_a_restart_ends_only_when_the_port_is_open(systemd: Systemd) -> None:
         server.bind(("127.0.0.1", 0))
         result = pool.submit(systemd.result, port=str(server.getsockname()[1]))
         wait_until(lambda: "start pgha-agent.service" in systemd.done(), 60, "it is started")
-        must_stay(lambda: not result.done(), 1, "the module waits")
+        must_stay(lambda: not result.done(), 1, "it waits")
         server.listen()
         assert result.result(60)["changed"]
 
 
-def test_place_stops_a_unit_and_loads_nothing_that_is_left_out(systemd: Systemd) -> None:
+def test_place_stops_a_unit_and_loads_nothing_that_is_left_out(systemd: Systemd, tmp_path: Path) -> None:
     systemd.runs()
     services = [{"name": "a.timer", "stop": True}, {"name": "b.timer", "stop": True, "only_if": False}]
-    assert run_module("place", {"services": services}, check_mode=True)["changed"]
-    assert run_module("place", {"services": services})["changed"]
+    assert run_call(PLACE, {"services": services[:1]}, check_mode=True)["changed"]
+    assert ask_ansible("place", {"services": services}, tmp_path)[0]["changed"]
     assert systemd.done() == ["stop a.timer", "disable a.timer"]
 
 
 def test_place_only_warns_about_a_service_that_has_a_warning(systemd: Systemd) -> None:
     systemd.runs(active="failed", start="failed")
-    assert run_module("place", {"services": [{"name": "a.socket"}]})["failed"]
-    # In a fork of a process that has loaded the controller, Ansible prints warnings and does not return them.
-    result = start_module("place", {"services": [{"name": "a.socket", "warning": "Choose another port."}]})
+    assert run_call(PLACE, {"services": [{"name": "a.socket"}]})["failed"]
+    result = run_call(PLACE, {"services": [{"name": "a.socket", "warning": "Choose another port."}]})
     assert not result.get("failed")
     assert "Choose another port." in str(result["warnings"])
