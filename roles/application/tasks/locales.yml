@@ -7,5 +7,7 @@
     __common_packages: [locales]
 
 - name: Generate the locales of the databases
-  pgha.cluster.pg_locales:
-    databases: "{{ __application_kept_databases | selectattr('locale', 'defined') }}"
+  pgha.cluster._node:
+    call: postgres.contents.application.generate_locales
+    with:
+      databases: "{{ __application_databases }}"

@@ -2,18 +2,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Entry point, on the primary. PgBouncer before 1.20 runs auth_query in the database that the client asks for.
 - name: Create PgBouncer's role, and the function that returns a verifier
-  pgha.cluster._pg_objects:
-    port: "{{ pgbouncer_postgresql_port }}"
-    roles:
-      - {name: "{{ pgbouncer_user }}", password: "{{ pgbouncer_password }}"}
-    steps:
-      - name: "{{ __pgbouncer_function }}"
-        databases: "{{ pgbouncer_databases }}"
-        sql: "{{ __pgbouncer_create }}"
-        unless: "{{ __pgbouncer_look }}"
-        parameters: {source: "{{ lookup('ansible.builtin.template', 'verifier.sql.j2') }}", user: "{{ pgbouncer_user }}"}
+  pgha.cluster._node:
+    call: postgres.contents.objects.create
+    with:
+      instance:
+        port: "{{ pgbouncer_postgresql_port }}"
+      roles:
+        - {name: "{{ pgbouncer_user }}", password: "{{ pgbouncer_password }}"}
+      steps:
+        - name: "{{ __pgbouncer_function }}"
+          databases: "{{ pgbouncer_databases }}"
+          sql: "{{ __pgbouncer_create }}"
+          unless: "{{ __pgbouncer_look }}"
+          parameters: {source: "{{ lookup('ansible.builtin.template', 'verifier.sql.j2') }}", user: "{{ pgbouncer_user }}"}
   become: true
-  become_user: postgres
   register: __pgbouncer_functions
 
 - name: Record the databases that have the schema of 0.2.0

@@ -12,17 +12,16 @@ from dataclasses import dataclass, replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system import hardware
-from ansible_collections.pgha.cluster.plugins.module_utils.common.system.identity import acting_as
 from ansible_collections.pgha.cluster.plugins.module_utils.node import repairs
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal import logins, start
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal.run import LOW_LIMITS, Rehearsal
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import server_log
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import limits
-from ansible_collections.pgha.cluster.plugins.modules import _pg_objects
 from ansible_collections.pgha.cluster.tests.support.failures.changes import HARMLESS, NAMED, PRELUDE
 from ansible_collections.pgha.cluster.tests.support.fakes import node_states
 from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -101,8 +100,7 @@ def configure(server, name, authority):
 
 def deploy_roles(server):
     place = {"socket_directory": str(server.directory), "port": server.port}
-    with acting_as("postgres"):
-        return _pg_objects.work({**place, "roles": ROLES, "steps": []}, check_mode=False)["changed"]
+    return run_call("postgres.contents.objects.create", {"instance": place, "roles": ROLES})["changed"]
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import locales
-from ansible_collections.pgha.cluster.plugins.modules import pg_locales
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import application
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
@@ -46,8 +46,11 @@ def test_a_running_postgresql_can_use_a_generated_locale(tmp_path, monkeypatch):
         def inside(argv, **options):
             return run(["nsenter", "--mount", f"--target={target}", *argv], **options)
 
-        def generated(**database):
-            return pg_locales.work({"databases": [database]}, inside, check_mode=False)["generated"]
+        monkeypatch.setattr(application, "run", inside)
+
+        def generated(**given):
+            databases = [application.Database("shop", "present", [], **given)]
+            return application.generate_locales(databases=databases, check_mode=False)["generated"]
 
         assert generated(locale="de_DE", encoding="LATIN1") == ["de_DE"]
         assert generated(locale="de_DE", encoding="LATIN1") == []

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``_pg_objects`` on a real PostgreSQL."""
+"""The cluster's own roles and objects on a real PostgreSQL."""
 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import own_roles
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
-NAME, PASSWORD = 'a%s"B', "it's 100% \ufb01ne"
+NAME, PASSWORD = 'a%s"B', "it's 100% \ufb01\u00adne"
 STEPS = [
     {"name": "database", "sql": "CREATE DATABASE d", "unless": "SELECT 'd' IN (SELECT datname FROM pg_database)"},
     {
@@ -25,8 +25,8 @@ def test_only_what_differs_is_changed_and_check_mode_predicts_it():
 
         def changes(check_mode=False, **role):
             roles = [{"name": NAME, "password": PASSWORD, "attributes": ["LOGIN", "NOCREATEDB"], **role}]
-            arguments = {"socket_directory": str(server.directory), "roles": roles, "steps": STEPS}
-            result = run_module("_pg_objects", arguments, check_mode=check_mode)
+            arguments = {"instance": {"socket_directory": str(server.directory)}, "roles": roles, "steps": STEPS}
+            result = run_call("postgres.contents.objects.create", arguments, check_mode=check_mode)
             assert not result.get("failed"), result
             assert result["changed"] == bool(result["diff"]["after"])
             return result["diff"]["after"].splitlines()
@@ -35,7 +35,7 @@ def test_only_what_differs_is_changed_and_check_mode_predicts_it():
         role = [f"role {NAME}"]
         assert changes(check_mode=True) == changes() == [*role, "database in postgres", "view in d", "view in postgres"]
         assert changes() == []
-        server.sql('ALTER ROLE "a%s""B" CREATEDB')
+        server.sql('ALTER ROLE "a%s""B" CREATEDB NOINHERIT CONNECTION LIMIT 1')
         assert [changes(), changes()] == [role, []]
         assert [changes(password="another"), changes(password=""), changes(password="")] == [role, role, []]
         log = "".join(path.read_text() for path in server.directory.glob("*log"))

@@ -1,0 +1,218 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Applies ``pgha_users`` and ``pgha_databases``, in their canonical form. See docs/guides/databases.md."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from ...common.calls import Result, acts
+from ...common.errors import PghaError
+from ...common.runner import run
+from ...common.text.sql import quoted
+from ..config import locales
+from ..instance import Instance
+from . import grants
+from .objects import Server, set_up_role
+
+PUBLIC = "PUBLIC"
+REMEDY = "as their owner or a superuser, or through PUBLIC or a group. See docs/guides/databases.md"
+DATABASE = """SELECT pg_get_userbyid(datdba), pg_encoding_to_char(encoding), encoding = pg_char_to_encoding(%s),
+datcollate, datctype FROM pg_database WHERE datname = %s"""
+MEMBERSHIPS = """SELECT pg_get_userbyid(roleid), (SELECT rolname FROM pg_authid WHERE oid = grantor)
+FROM pg_auth_members WHERE member = to_regrole(quote_ident(%s))"""
+_RELATIONS = "nspname, relname, relowner, relacl FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
+ACLS = {
+    "database": "'d', '', datname, datdba, datacl FROM pg_database",
+    "schema": "'n', '', nspname, nspowner, nspacl FROM pg_namespace",
+    "table": f"'r', {_RELATIONS} WHERE relkind IN ('r', 'p', 'v', 'm', 'f')",
+    "sequence": f"'s', {_RELATIONS} WHERE relkind = 'S'",
+    # ALL FUNCTIONS leaves out procedures.
+    "function": "'f', nspname, proname, proowner, proacl FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace "
+    "WHERE prokind <> 'p'",
+}
+"""For each object of a type: its code for acldefault(), its schema, name, owner and ACL."""
+PENDING = """
+SELECT FROM (SELECT {objects}) AS o (code, schema, name, owner, acl),
+    aclexplode(acldefault(code::"char", owner)) AS possible
+WHERE schema = %(schema)s AND (%(all)s OR name = ANY (%(objects)s))
+AND possible.grantee = owner AND %(privileges)s && ARRAY['ALL', possible.privilege_type]
+AND %(revoke)s = EXISTS (
+    SELECT FROM aclexplode(coalesce(acl, acldefault(code::"char", owner))) AS held
+    WHERE held.privilege_type = possible.privilege_type AND held.grantor = owner
+    AND held.grantee = CASE %(role)s WHEN 'PUBLIC' THEN 0 ELSE to_regrole(quote_ident(%(role)s))::oid END)
+LIMIT 1"""
+"""Has a row if a GRANT or REVOKE would change anything. A superuser runs it in the name of the object's owner."""
+
+
+@dataclass(frozen=True)
+class User:
+    """An entry of ``pgha_users``."""
+
+    name: str
+    state: Literal["present", "absent"]
+    attributes: list[str]
+    member_of: list[str]
+    keep_unlisted: list[str]
+    privileges: list[Any]
+    password: str | None = field(default=None, repr=False)
+    connection_limit: int | None = None
+
+
+@dataclass(frozen=True)
+class Database:
+    """An entry of ``pgha_databases``."""
+
+    name: str
+    state: Literal["present", "absent"]
+    extensions: list[str]
+    owner: str = ""
+    encoding: str = ""
+    locale: str = ""
+
+
+def _create_database(server: Server, database: Database) -> None:
+    words = ["CREATE DATABASE", quoted(database.name)]
+    if database.owner:
+        words.append(f"OWNER {quoted(database.owner)}")
+    if database.encoding or database.locale:
+        words.append("TEMPLATE template0")
+    if database.encoding:
+        words.append(f"ENCODING {quoted(database.encoding)}")
+    if database.locale:
+        words.append(f"LC_COLLATE {quoted(database.locale)} LC_CTYPE {quoted(database.locale)}")
+    server.change(f"database {database.name}", " ".join(words))
+
+
+def _set_up_database(server: Server, database: Database) -> None:
+    name = database.name
+    if not (rows := server.ask(DATABASE, (database.encoding, name))):
+        _create_database(server, database)
+        return
+    [(owner, encoding, same_encoding, collate, ctype)] = rows
+    if (database.encoding and not same_encoding) or (database.locale and {collate, ctype} != {database.locale}):
+        raise PghaError(
+            f"The database {name} has the encoding {encoding}, LC_COLLATE {collate} and LC_CTYPE {ctype}. "
+            "PostgreSQL cannot change them.",
+            next_step="correct or remove its encoding and locale in pgha_databases",
+        )
+    if database.owner not in ("", owner):
+        server.change(f"owner of {name}", f"ALTER DATABASE {quoted(name)} OWNER TO {quoted(database.owner)}")
+
+
+def _set_memberships(server: Server, user: User) -> None:
+    held, member = server.ask(MEMBERSHIPS, (user.name,)), quoted(user.name)
+    for group, grantor in held:
+        if group not in user.member_of and "member_of" not in user.keep_unlisted:
+            # From PostgreSQL 16 on, each grantor's membership has to be revoked by itself.
+            by = f" GRANTED BY {quoted(grantor)}" if grantor else ""
+            server.change(f"{user.name} leaves {group}", f"REVOKE {quoted(group)} FROM {member}{by}")
+    for group in sorted(set(user.member_of) - {group for group, _grantor in held}):
+        server.change(f"{user.name} joins {group}", f"GRANT {quoted(group)} TO {member}")
+
+
+def _create_extensions(server: Server, database: Database, *, exists: bool) -> None:
+    name = database.name
+    for extension in database.extensions:
+        if not exists or not server.ask("SELECT FROM pg_extension WHERE extname = %s", (extension,), database=name):
+            # An extension is created in the first schema of the path.
+            statement = f"SET LOCAL search_path = public; CREATE EXTENSION {quoted(extension)} CASCADE"
+            server.change(f"extension {extension} in {name}", statement, database=name)
+
+
+def _set_privileges(server: Server, grant: grants.Grant) -> None:
+    """Run a GRANT or REVOKE on objects that exist, all in one schema."""
+    kind, role, schema, database = grant["type"], grant["role"], grant["schema"], grant["database"]
+    if unknown := set(grant["privileges"]) - {"ALL", *grants.PRIVILEGES[kind]}:
+        raise PghaError(f"{role} cannot have {min(unknown)} on a {kind}.")
+    revoke, everything = grant["state"] == "absent", grants.ALL_IN_SCHEMA in grant["objects"]
+    values = {**grant, "revoke": revoke, "all": everything}
+    if not server.ask(PENDING.format(objects=ACLS[kind]), values, database=database):
+        return
+    if everything:
+        objects = f"ALL {kind.upper()}S IN SCHEMA {quoted(schema)}"
+    else:
+        prefix = f"{quoted(schema)}." if schema else ""
+        objects = f"{kind.upper()} {', '.join(prefix + quoted(name) for name in grant['objects'])}"
+    privileges = "ALL" if "ALL" in grant["privileges"] else ", ".join(grant["privileges"])
+    verb, preposition = ("REVOKE", "FROM") if revoke else ("GRANT", "TO")
+    statement = f"{verb} {privileges} ON {objects} {preposition} {role if role == PUBLIC else quoted(role)}"
+    server.change(f"{statement} in {database}", statement, database=database)
+
+
+def _apply_grants(server: Server, declared: list[grants.Grant], databases: set[str]) -> Iterator[str]:
+    """Apply the privileges on what exists. Yield a warning for what does not, and for each revoke without effect."""
+    revoked = []
+    for grant in declared:
+        role, database = grant["role"], grant["database"]
+        ask = functools.partial(server.ask, database=database)
+        usable, absent = grants.resolved(ask, grant) if database in databases else ([], ["the database"])
+        for part in usable:
+            _set_privileges(server, part)
+        if grant["state"] == "present":
+            for what in absent:
+                yield f"{role} gets no privilege on {what} ({database}) yet: deploy again once it exists."
+        elif not server.check_mode:
+            revoked.append((role, database, ask, usable))
+    for role, database, ask, usable in revoked:
+        if kept := [what for part in usable for what in grants.still_held(ask, part)]:
+            yield f"{role} still has {', '.join(kept)} ({database}): {REMEDY}."
+
+
+def _drop(server: Server, users: Sequence[User], databases: Sequence[Database], existing: set[str]) -> None:
+    for database in databases:
+        if database.state == "absent" and database.name in existing:
+            # Fails while a client is connected to it.
+            server.change(f"drop the database {database.name}", f"DROP DATABASE {quoted(database.name)}")
+    for user in users:
+        if user.state == "absent" and server.ask("SELECT FROM pg_roles WHERE rolname = %s", (user.name,)):
+            # Fails while it owns an object or has a privilege.
+            server.change(f"drop the role {user.name}", f"DROP ROLE {quoted(user.name)}")
+
+
+@acts
+def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Database], check_mode: bool) -> Result:
+    """Reconcile all roles, databases, extensions and privileges, as root on the primary.
+
+    Check mode cannot look into a database that it would create, so it shows no privileges there.
+    """
+    kept_users = [user for user in users if user.state == "present"]
+    kept_databases = [database for database in databases if database.state == "present"]
+    roles = [user for user in kept_users if user.name != PUBLIC]
+    with Server(instance, {}, check_mode=check_mode) as server:
+        for role in roles:
+            set_up_role(server, role.name, role.attributes, role.password, role.connection_limit, expires=True)
+        for database in kept_databases:
+            _set_up_database(server, database)
+        for role in roles:
+            _set_memberships(server, role)
+        existing = {name for (name,) in server.ask("SELECT datname FROM pg_database")}
+        for database in kept_databases:
+            _create_extensions(server, database, exists=database.name in existing)
+        planned = {database.name for database in kept_databases} - existing
+        declared: list[grants.Grant] = [
+            {**grant, "role": user.name}
+            for user in kept_users
+            for grant in user.privileges
+            if grant["database"] not in planned
+        ]
+        # By database, because each needs a new connection.
+        warnings = list(_apply_grants(server, sorted(declared, key=lambda grant: grant["database"]), existing))
+        _drop(server, users, databases, existing)
+    return {**server.result(), "warnings": warnings}
+
+
+@acts
+def generate_locales(*, databases: Sequence[Database], check_mode: bool) -> Result:
+    """Generate the locales that this node lacks, and check that each has the character set of its database."""
+    wanted = [database for database in databases if database.state == "present" and database.locale]
+    lacking = locales.missing(run, (database.locale for database in wanted))
+    for locale in () if check_mode else lacking:
+        locales.generate(run, locale)
+    for encoding, locale in dict.fromkeys((database.encoding or "UTF8", database.locale) for database in wanted):
+        if why := locales.mismatch(encoding, locale, locales.charset_of(run, locale)):
+            raise PghaError(f"pgha_databases: {why}.")
+    return {"changed": bool(lacking), "generated": lacking}
