@@ -36,9 +36,8 @@
 
 # Refused if pgha-agent already has a term.
 - name: Begin the first term
-  ansible.builtin.command:
-    argv: [/usr/bin/pgha-agent, init]
-  changed_when: true
+  pgha.cluster._node:
+    call: control.tasks.begin_first_term
   when: __common_agent_first_primary and not ansible_check_mode
 
 # If this deploy has let PostgreSQL start again, either node may become the primary.
@@ -62,5 +61,5 @@
     __common_discovered: "{{ __common_agent_discovered }}"
 
 - name: Clone the new standby
-  ansible.builtin.include_tasks: clone.yml
+  ansible.builtin.include_tasks: ../../common_node/tasks/rebuild.yml
   when: __common_agent_action == 'clone'

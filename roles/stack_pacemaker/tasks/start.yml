@@ -102,7 +102,10 @@
   when: __stack_pacemaker_changed_attributes | length > 0
 
 - name: Wait for the primary
-  ansible.builtin.include_tasks: wait_for_primary.yml
+  pgha.cluster._node:
+    call: control.tasks.wait_for_primary
+    with: {limits: "{{ __pgha_limits | default({}) }}"}
+  register: __stack_pacemaker_started
   when:
     - not ansible_check_mode and pgha_data_plan.actions[inventory_hostname] != 'follow'
     - __stack_pacemaker_cib is changed or stack_pacemaker_discovered.crm.promoted | length != 1
@@ -111,11 +114,11 @@
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: users.yml
-  when: inventory_hostname in (__stack_pacemaker_crm.promoted | default(stack_pacemaker_discovered.crm.promoted))
+  when: inventory_hostname in ([__stack_pacemaker_started.primary] if __stack_pacemaker_started.primary is defined else stack_pacemaker_discovered.crm.promoted)
 
 - name: Reload pending settings
   ansible.builtin.import_tasks: reload_pending.yml
 
 - name: Clone the new standbys
-  ansible.builtin.include_tasks: clone.yml
+  ansible.builtin.include_tasks: ../../common_node/tasks/rebuild.yml
   when: pgha_data_plan.actions[inventory_hostname] == 'clone'

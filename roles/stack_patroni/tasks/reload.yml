@@ -20,8 +20,9 @@
   when: stack_patroni_discovered.postgres.role == 'primary'
 
 - name: Wait until Patroni has written the settings that it controls
-  pgha.cluster.patroni_wait:
-    until: configured
+  pgha.cluster._node:
+    call: patroni.waiting.wait
+    with: {until: configured}
   when: stack_patroni_discovered.crm.cluster_running and not ansible_check_mode
 
 - name: Reload the changed files

@@ -3,7 +3,9 @@
 # Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory.
 # These actions mean that no node has verified data. A ZooKeeper server may have outlived all nodes.
 - name: Remove an earlier cluster from ZooKeeper
-  ansible.builtin.include_tasks: remove_cluster.yml
+  pgha.cluster._node:
+    call: control.tasks.halt
+    with: {limits: "{{ __pgha_limits | default({}) }}"}
   when: __stack_patroni_action in ['initialise', 'adopt'] and not ansible_check_mode
 
 - name: Stop the PostgreSQL instance that the distribution started
@@ -29,8 +31,9 @@
   when: __stack_patroni_action not in ['clone', 'follow']
 
 - name: Wait until Patroni has written the settings that it controls
-  pgha.cluster.patroni_wait:
-    until: configured
+  pgha.cluster._node:
+    call: patroni.waiting.wait
+    with: {until: configured}
   when: __stack_patroni_action not in ['clone', 'follow'] and not ansible_check_mode
 
 - name: Reload pending settings
@@ -39,8 +42,5 @@
     __common_discovered: "{{ stack_patroni_discovered }}"
 
 - name: Clone the new standby
-  ansible.builtin.include_tasks: clone.yml
-  vars:
-    __stack_patroni_primary: >-
-      {{ ansible_play_hosts | map('extract', hostvars, ['__stack_patroni_leader', 'leader']) | select('defined') | first }}
+  ansible.builtin.include_tasks: ../../common_node/tasks/rebuild.yml
   when: __stack_patroni_action == 'clone'
