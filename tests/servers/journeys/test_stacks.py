@@ -99,6 +99,16 @@ def test_switchover_from_a_node(application):
     steps.must_switch_over_from_a_node(application)
 
 
+@on("three_nodes", long=["keepalived", "patroni"])
+def test_rebuild_from_a_node(application):
+    steps.must_rebuild_from_a_node(application)
+
+
+@on(long=["keepalived"])
+def test_failover_from_a_node_without_its_peer(application):
+    steps.must_fail_over_without_a_peer(application)
+
+
 @on("drbd", "three_nodes", long=["keepalived", "patroni"])
 def test_crash(application):
     steps.must_survive_crash(application)

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults of a DRBD cluster's disks: I/O errors and split brain."""
 
+import shlex
+
 from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.drbd import disk_state
@@ -57,7 +59,13 @@ def has_score(server: Server) -> bool:
 def interrupt_failover(cluster: Cluster, target: Server) -> None:
     """Kill a failover after it has forced the disk UpToDate; fail if Pacemaker promotes it before it is claimed."""
     wanted = {"pgha_target": target.name, "pgha_accept_loss": target.name}
-    assert cluster.playbooks.interrupted("failover", "Prevent the lost node from taking the service back", **wanted)
+    fatal = 'case "$1 $(drbdadm dstate all)" in "--modify UpToDate/"*) kill -9 $PPID; exit 1;; esac'
+    script = shlex.quote(f'#!/bin/sh\n{fatal}\nexec /usr/sbin/cibadmin "$@"')
+    target.must(f"echo {script} | install /dev/stdin /usr/local/sbin/cibadmin")
+    try:
+        assert "The job was killed" in cluster.playbooks.run("failover", **wanted).errors
+    finally:
+        target.must("rm /usr/local/sbin/cibadmin")
     assert disk_state(target).startswith("UpToDate/")
     # Pacemaker could promote it only once it has a score.
     wait_until(lambda: has_score(target), 120, "the disk has a promotion score")

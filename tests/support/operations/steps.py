@@ -138,6 +138,40 @@ def must_switch_over_from_a_node(application: Application, pooler: Server | None
         assert cluster.primary().name != primary.name
 
 
+def must_rebuild_from_a_node(application: Application) -> None:
+    """Clone the standby with pgha rebuild, and lose the session meanwhile. The primary refuses that, and a failover."""
+    with application.step("pgha rebuild") as run:
+        refusals = [run.primary.ssh("pgha rebuild --yes", timeout=60), run.standby.ssh("pgha failover -y", timeout=60)]
+        assert "is the primary" in refusals[0].stderr and "nothing to fail over" in refusals[1].stderr, refusals
+        assert "already streaming" in run.standby.must("pgha rebuild --yes", timeout=60)
+        assert "clone: " in run.standby.must("pgha rebuild --how clone --check", timeout=60)
+        started = application.ask(STARTED, run.standby)
+        inode = "$(stat --format=:%i /run/pgha-control.lock)"
+        busy = f'until grep -q "{inode} " /proc/locks; do sleep 0.05; done'
+        run.standby.must(
+            f"touch /run/pgha-control.lock; pgha rebuild --how clone -y >/dev/null 2>&1 & {busy}; kill -9 $!",
+            timeout=60,
+        )
+        assert "Another operation" in run.primary.ssh("pgha switchover --yes", timeout=60).stderr
+        run.standby.must("flock /run/pgha-operations/rebuild.lock true", timeout=600)
+        assert application.ask(STARTED, run.standby) != started
+
+
+def must_fail_over_without_a_peer(application: Application) -> None:
+    """The last primary returns alone from a power cut. It takes writes again once pgha failover has fenced its peer."""
+    cluster = application.cluster
+    with application.step("pgha failover") as run, faults.power_cut(run.standby):
+        wait_until(lambda: not cluster.standbys(run.primary), 60, "the primary is alone")
+        run.traffic.wait_writes(time.monotonic(), 60, "clients commit on the last node")
+        with faults.power_cut(run.primary):
+            pass
+        run.primary.wait_booted()
+        wait_until(lambda: run.primary.ssh("pgha failover --check", timeout=60).rc == 0, 120, "it may be promoted")
+        assert cluster.roles()[run.primary.name] != "primary"
+        assert "is the primary" in run.primary.must("pgha failover --yes", timeout=300)
+        run.traffic.wait_writes(time.monotonic(), 60, "clients commit again")
+
+
 def must_survive_crash(application: Application) -> None:
     """Kill the primary's postmaster. Patroni and drbd restart it in place; the other stacks fail over."""
     with application.step("crash") as run:

@@ -12,7 +12,7 @@ from ansible.plugins.callback import CallbackBase
 
 
 class CallbackModule(CallbackBase):
-    """No callback event tells how many modules an action runs, so this wraps the method that runs one."""
+    """No callback event tells how often an action calls a host, so this wraps the two methods that do."""
 
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "remote_calls"
@@ -20,16 +20,23 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, playbook):
         """Wrap it before Ansible forks."""
-        execute = ActionBase._execute_module
+        execute, send = ActionBase._execute_module, ActionBase._low_level_execute_command
 
-        def logged(action, module_name=None, module_args=None, *arguments, **options):
-            task = action._task
+        def note(action, *what):
             if action._connection.transport != "local":
-                given = {key: value for key, value in (module_args or task.args).items() if not key.startswith("_")}
-                call = hashlib.sha256(repr((task._uuid, module_name, given)).encode()).hexdigest()
+                call = hashlib.sha256(repr((action._task._uuid, what)).encode()).hexdigest()
                 with Path(os.environ["PGHA_CALL_LOG"]).open("a", encoding="utf-8") as log:
-                    log.write(f"{os.getpid()}-{call} {task.get_name()}\n")
+                    log.write(f"{os.getpid()}-{call} {action._task.get_name()}\n")
+
+        def module(action, module_name=None, module_args=None, *arguments, **options):
+            given = (module_args or action._task.args).items()
+            note(action, module_name, {key: value for key, value in given if not key.startswith("_")})
             return execute(action, module_name, module_args, *arguments, **options)
 
+        def function(action, command, *arguments, **options):
+            if command.endswith(" -I -"):
+                note(action, options["in_data"])
+            return send(action, command, *arguments, **options)
+
         if Path(playbook._file_name).name == "deploy.yml":
-            ActionBase._execute_module = logged
+            ActionBase._execute_module, ActionBase._low_level_execute_command = module, function
