@@ -39,10 +39,9 @@ def user_maps(written: Any, socket_users: Sequence[Mapping[str, Any]]) -> dict[s
     }
 
 
-def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:
-    """Return the value of PGOPTIONS for this major version, or for every supported one if the version is empty."""
-    settings = session.pinned(int(version or 0), superuser=superuser)
-    return session.options(settings | (session.PASSWORD if password else {}))
+def session_options(version: str | int) -> str:
+    """Return the superuser's PGOPTIONS for this major version, or for every supported one if the version is empty."""
+    return session.options(session.pinned(int(version or 0), superuser=True))
 
 
 def fence_primitives(

@@ -13,14 +13,6 @@ DOCUMENTATION:
       description: The major version of PostgreSQL. Empty for options that every supported version accepts.
       type: str
       required: true
-    superuser:
-      description: Whether the session belongs to a superuser, who may pin more settings.
-      type: bool
-      default: true
-    password:
-      description: Whether the session sends a password in a statement, which must not be logged. For a superuser only.
-      type: bool
-      default: false
 
 EXAMPLES: |
   - name: Write a checkpoint, whatever statement_timeout is

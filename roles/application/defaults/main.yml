@@ -3,4 +3,3 @@
 application_databases: []
 application_users: []
 application_port: 5432
-application_postgresql_version: ""

@@ -20,7 +20,3 @@ argument_specs:
         type: int
         default: 5432
         description: The port of PostgreSQL.
-      application_postgresql_version:
-        type: str
-        default: ""
-        description: The major version of PostgreSQL; empty if it is unknown.

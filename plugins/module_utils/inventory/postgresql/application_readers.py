@@ -10,10 +10,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...common.text import spellings
+from ...postgres.contents.grants import ALL_IN_SCHEMA
 from ..readers import fields
 
-ALL_IN_SCHEMA = "ALL_IN_SCHEMA"
-"""How community.postgresql names all objects of a type in a schema."""
 TYPES = ("database", "schema", "table", "sequence", "function")
 PUBLIC = "PUBLIC"
 COMPLETE = ("attributes", "member_of")

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates ``pgha_databases``, ``pgha_users`` and the sizing variables.
-
-Pure. community.postgresql puts some names into SQL without escaping them, so only names that need none are accepted.
-"""
+"""Validates ``pgha_databases``, ``pgha_users`` and the sizing variables. Pure."""
 
 from __future__ import annotations
 
@@ -92,7 +89,7 @@ def _grant(where: str, grant: Any, dropped_databases: list[Any]) -> Iterator[Pro
     yield from among(f"{where}.type", [grant["type"]], TYPES)
     if grant["type"] in TYPES:
         yield from among(f"{where}.privileges", grant["privileges"], PRIVILEGES[grant["type"]])
-    if grant["type"] == "function" and grant["objects"] != ["ALL_IN_SCHEMA"]:
+    if grant["type"] == "function" and grant["objects"] != [grants.ALL_IN_SCHEMA]:
         yield Problem(f"{where}.objects", "single functions are not supported; remove it to grant on all in the schema")
     if grant["database"] in dropped_databases:
         yield Problem(where, f"{grant['database']} is absent in pgha_databases")

@@ -74,7 +74,7 @@ def test_psql_works_only_with_the_session_options(standby: LocalPostgres) -> Non
 
 
 def test_the_options_for_passwords_are_accepted(standby: LocalPostgres) -> None:
-    options = session_options(str(standby.version), password=True)
+    options = session.options(session.pinned(int(standby.version), superuser=True) | session.PASSWORD)
     assert standby.must("psql", "-XAtc", "SHOW log_min_error_statement", PGOPTIONS=options) == "panic"
 
 
