@@ -17,11 +17,11 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_backup_check:
-        operation: backup
-        cluster: "{{ pgha_config.cluster_name }}"
-        repository: "{{ pgha_config.repository }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.backup.check_backup
+        with:
+          name: "{{ pgha_config.cluster_name }}"
+          repository: "{{ pgha_config.repository }}"
       register: pgha_backup_order
 
 - name: Take the backup

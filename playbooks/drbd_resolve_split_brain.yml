@@ -30,9 +30,10 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check what the victim would lose
-      pgha.cluster.cluster_split_brain_check:
-        victim: "{{ pgha_config.victim }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.drbd_resolve_split_brain.check
+        with:
+          victim: "{{ pgha_config.victim }}"
       register: pgha_split_brain
 
     - name: Show the plan

@@ -31,8 +31,8 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_verify_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.drbd_verify.check
       register: pgha_verify
 
     - name: Show the plan

@@ -21,14 +21,15 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_drill_check:
-        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, pgha_config.stack) }}"
-        expected: "{{ pgha_config.expected }}"
-        faults: "{{ pgha_config.drill_faults }}"
-        accept: "{{ pgha_config.accept }}"
-        client: "{{ pgha_config.drill_client }}"
-        target: "{{ pgha_config.target }}"
-        hold: "{{ pgha_config.drill_hold }}"
+      pgha.cluster._check:
+        call: operations.drill.check
+        with:
+          expected: "{{ pgha_config.expected }}"
+          faults: "{{ pgha_config.drill_faults }}"
+          accept: "{{ pgha_config.accept }}"
+          client: "{{ pgha_config.drill_client }}"
+          target: "{{ pgha_config.target }}"
+          hold: "{{ pgha_config.drill_hold }}"
       register: pgha_drill
 
     - name: Check that the client is known
@@ -196,14 +197,16 @@
       when: ansible_check_mode
 
     - name: Write the reports
-      pgha.cluster.cluster_drill_report:
-        expected: "{{ pgha_config.expected }}"
-        faults: "{{ pgha_drill.faults }}"
-        takeover: "{{ hostvars[pgha_drill.node]['__pgha_drill_site']['takeover'] if 'node' in pgha_drill else omit }}"
-        figures: "{{ {} if 'node' in pgha_drill else hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
-        events: "{{ groups['pgha_database'] | map('extract', hostvars, ['__pgha_drill_log', 'events']) | select('defined') | flatten }}"
-        error: "{{ groups['pgha_database'] | map('extract', hostvars, '__pgha_drill_error') | select('defined') | unique | join('; ') }}"
-        directory: "{{ pgha_config.output_path }}"
+      pgha.cluster._check:
+        call: operations.drill.write_report
+        with:
+          expected: "{{ pgha_config.expected }}"
+          faults: "{{ pgha_drill.faults }}"
+          takeover: "{{ hostvars[pgha_drill.node]['__pgha_drill_site']['takeover'] if 'node' in pgha_drill else omit }}"
+          figures: "{{ {} if 'node' in pgha_drill else hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
+          events: "{{ groups['pgha_database'] | map('extract', hostvars, ['__pgha_drill_log', 'events']) | select('defined') | flatten }}"
+          error: "{{ groups['pgha_database'] | map('extract', hostvars, '__pgha_drill_error') | select('defined') | unique | join('; ') }}"
+          directory: "{{ pgha_config.output_path }}"
       register: __pgha_drill_report
 
     - name: Result of the drill

@@ -47,9 +47,10 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Build the status report
-      pgha.cluster.cluster_status:
-        servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], pgha_config.stack) }}"
-        expected: "{{ pgha_config.expected }}"
+      pgha.cluster._check:
+        call: operations.status.report
+        with:
+          expected: "{{ pgha_config.expected }}"
       register: pgha_status
 
     - name: Check that every node can be fenced

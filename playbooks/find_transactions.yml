@@ -7,4 +7,5 @@
 - name: Search the archived WAL
   ansible.builtin.import_playbook: private/_read_backups.yml
   vars:
-    __pgha_operation: search
+    __pgha_check: operations.backup.check_search
+    __pgha_options: [search_from, search_to, search_limit]

@@ -68,11 +68,13 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge the results
-      pgha.cluster._preflight_check:
-        hosts: "{{ hostvars | pgha.cluster._probed(pgha_topology) }}"
-        ports: "{{ pgha_config.ports }}"
-        drbd_exposed_on: "{{ pgha_config.drbd_exposed_on }}"
-        since: "{{ pgha_topology.addresses | map('extract', hostvars, '__pgha_probed_at') | select('defined') | sort | first | default(0) }}"
+      pgha.cluster._check:
+        call: operations.preflight.report
+        with:
+          names: "{{ pgha_topology.addresses | list }}"
+          nodes: "{{ pgha_topology.database }}"
+          ports: "{{ pgha_config.ports }}"
+          drbd_exposed_on: "{{ pgha_config.drbd_exposed_on }}"
       register: __pgha_preflight
 
     - name: Show the report

@@ -11,4 +11,6 @@
 - name: Recover the data
   ansible.builtin.import_playbook: private/_read_backups.yml
   vars:
-    __pgha_operation: recover_data
+    __pgha_check: operations.backup.check_recovery
+    __pgha_options:
+      [restore_to, restore_point, restore_timeline, restore_before, recover_database, recover_tables, recover_schemas, recover_into, recover_dump]

@@ -21,8 +21,8 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.reload.check
       register: pgha_reload
 
     - name: Show the plan
@@ -74,9 +74,10 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Find the settings that need a restart
-      pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
-        command: "{{ pgha_config.expected.command }}"
+      pgha.cluster._check:
+        call: operations.reload.check
+        with:
+          command: "{{ pgha_config.expected.command }}"
       register: pgha_reloaded
 
     - name: Show the pending settings and the next command

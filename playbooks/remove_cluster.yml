@@ -32,13 +32,14 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster._removal_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
-        begun: >-
-          {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.stat.exists', 'defined')
-          | selectattr('__pgha_journal.stat.exists') | map(attribute='inventory_hostname') }}
-        lost: "{{ pgha_config.lost }}"
-        accept: "{{ pgha_config.accept }}"
+      pgha.cluster._check:
+        call: operations.remove_cluster.check
+        with:
+          begun: >-
+            {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.stat.exists', 'defined')
+            | selectattr('__pgha_journal.stat.exists') | map(attribute='inventory_hostname') }}
+          lost: "{{ pgha_config.lost }}"
+          accept: "{{ pgha_config.accept }}"
       register: __pgha_dissolve
 
     - name: Show the plan

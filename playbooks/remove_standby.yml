@@ -26,12 +26,11 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_remove_check:
-        target: "{{ pgha_config.target }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
-        vote: "{{ pgha_config.expected.vote }}"
-        fenced: "{{ pgha_config.expected.fenced }}"
-        accept_split_brain: "{{ pgha_config.expected.accept_split_brain }}"
+      pgha.cluster._check:
+        call: operations.remove_standby.check
+        with:
+          target: "{{ pgha_config.target }}"
+          expected: "{{ pgha_config.expected }}"
       register: pgha_removal
 
     - name: Show the plan

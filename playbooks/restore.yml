@@ -37,15 +37,16 @@
         secrets_new_cluster: false
 
     - name: Check the preconditions
-      pgha.cluster.cluster_backup_check:
-        operation: restore
-        cluster: "{{ pgha_config.cluster_name }}"
-        repository: "{{ pgha_config.repository }}"
-        node: "{{ pgha_config.primary }}"
-        restore_to: "{{ pgha_config.restore_to | string }}"
-        restore_point: "{{ pgha_config.restore_point | string }}"
-        restore_timeline: "{{ pgha_config.restore_timeline }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.backup.check_restore
+        with:
+          name: "{{ pgha_config.cluster_name }}"
+          repository: "{{ pgha_config.repository }}"
+          node: "{{ pgha_config.primary }}"
+          options:
+            restore_to: "{{ pgha_config.restore_to }}"
+            restore_point: "{{ pgha_config.restore_point }}"
+            restore_timeline: "{{ pgha_config.restore_timeline }}"
       register: pgha_restore_order
 
     - name: Refuse check mode on servers without pgBackRest

@@ -24,8 +24,8 @@
     secrets_new_cluster: false
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_rotation_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.rotate_secrets.check
 
     - name: Read the cluster secrets
       ansible.builtin.include_role:

@@ -54,10 +54,12 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_upgrade_check:
-        nodes: "{{ dict(groups['pgha_database'] | zip(groups['pgha_database'] | map('extract', hostvars, ['__pgha_inspected', 'node']))) }}"
-        streaming: "{{ pgha_config.capabilities.streaming }}"
-        accept: "{{ pgha_config.accept }}"
+      pgha.cluster._check:
+        call: operations.upgrade.check
+        with:
+          nodes: "{{ dict(groups['pgha_database'] | zip(groups['pgha_database'] | map('extract', hostvars, ['__pgha_inspected', 'node']))) }}"
+          streaming: "{{ pgha_config.capabilities.streaming }}"
+          accept: "{{ pgha_config.accept }}"
       register: pgha_upgrade_order
 
     # The deploy that follows the point of no return needs it.

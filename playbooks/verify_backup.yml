@@ -18,12 +18,12 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_backup_check:
-        operation: verify
-        cluster: "{{ pgha_config.cluster_name }}"
-        repository: "{{ pgha_config.repository }}"
-        node: "{{ pgha_config.target }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.backup.check_verification
+        with:
+          name: "{{ pgha_config.cluster_name }}"
+          repository: "{{ pgha_config.repository }}"
+          node: "{{ pgha_config.target }}"
       register: pgha_backup_order
 
 - name: Verify the latest backup

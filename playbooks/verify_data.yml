@@ -18,8 +18,8 @@
   vars_files: [vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_data_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.verify_data.check
       register: __pgha_data_check
 
     - name: Show the plan
@@ -81,10 +81,11 @@
       when: ansible_check_mode
 
     - name: Judge the results
-      pgha.cluster.cluster_data_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
-        results: "{{ dict(__pgha_checked | map(attribute='inventory_hostname') | zip(__pgha_checked | map(attribute='__pgha_verified'))) }}"
-        command: "{{ pgha_config.expected.command }}"
+      pgha.cluster._check:
+        call: operations.verify_data.judge
+        with:
+          results: "{{ dict(__pgha_checked | map(attribute='inventory_hostname') | zip(__pgha_checked | map(attribute='__pgha_verified'))) }}"
+          command: "{{ pgha_config.expected.command }}"
       register: __pgha_data_result
 
     - name: Show the result

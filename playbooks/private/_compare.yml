@@ -17,12 +17,13 @@
       register: pgha_since
 
     - name: Decide whether there is anything to do
-      pgha.cluster.cluster_deploy_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_config.stack) }}"
-        actions: "{{ hostvars['localhost']['pgha_data_plan']['actions'] }}"
-        since: "{{ hostvars | pgha.cluster.since(ansible_play_hosts, 'pgha_since') }}"
-        phases: "{{ ansible_play_hosts | map('extract', hostvars, ['pgha_since', 'phases']) | flatten }}"
-        thorough: "{{ pgha_config.thorough }}"
+      pgha.cluster._check:
+        call: operations.deploy.due_phases
+        with:
+          actions: "{{ hostvars['localhost']['pgha_data_plan']['actions'] }}"
+          since: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['pgha_since', 'differences']))) }}"
+          phases: "{{ ansible_play_hosts | map('extract', hostvars, ['pgha_since', 'phases']) | flatten }}"
+          thorough: "{{ pgha_config.thorough }}"
       register: pgha_due
       run_once: true
 

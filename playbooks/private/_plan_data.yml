@@ -9,13 +9,14 @@
   vars_files: [../vars/cluster.yml]
   tasks:
     - name: Decide what each data directory needs
-      pgha.cluster.cluster_data_plan:
-        primary: "{{ pgha_config.primary }}"
-        cluster: "{{ pgha_config.cluster_name }}"
-        leaving: "{{ pgha_config.leaving }}"
-        restored: "{{ pgha_replace_data | default(false) }}"
-        peer: "{{ pgha_config.peer.role | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.deploy.plan_data
+        with:
+          primary: "{{ pgha_config.primary }}"
+          name: "{{ pgha_config.cluster_name }}"
+          leaving: "{{ pgha_config.leaving }}"
+          restored: "{{ pgha_replace_data | default(false) }}"
+          peer: "{{ pgha_config.peer.role | default('') }}"
       register: pgha_data_plan
 
     - name: Show the plan for the data

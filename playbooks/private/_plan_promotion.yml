@@ -12,10 +12,11 @@
   vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster._promotion_check:
-        target: "{{ pgha_config.target }}"
-        preferred: "{{ pgha_config.primary }}"
-        accept: "{{ pgha_config.accept }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: operations.standby_cluster.check_promotion
+        with:
+          target: "{{ pgha_config.target }}"
+          preferred: "{{ pgha_config.primary }}"
+          accept: "{{ pgha_config.accept }}"
       register: pgha_promotion
       when: not pgha_config.move

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs `__pgha_operation`, which reads the backups of a running cluster.
+# Reads the backups of a running cluster, with the job that the function `__pgha_check` makes of the run options `__pgha_options`.
 - name: Read the inventory
   ansible.builtin.import_playbook: _resolve.yml
 
@@ -15,20 +15,14 @@
   vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the preconditions
-      pgha.cluster.cluster_backup_check:
-        operation: "{{ __pgha_operation }}"
-        cluster: "{{ pgha_config.cluster_name }}"
-        repository: "{{ pgha_config.repository }}"
-        node: "{{ pgha_config.target }}"
-        restore_to: "{{ pgha_config.restore_to | string }}"
-        restore_point: "{{ pgha_config.restore_point | string }}"
-        restore_timeline: "{{ pgha_config.restore_timeline }}"
-        options: "{{ dict(__pgha_options | zip(__pgha_options | map('extract', pgha_config))) }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      pgha.cluster._check:
+        call: "{{ __pgha_check }}"
+        with:
+          name: "{{ pgha_config.cluster_name }}"
+          repository: "{{ pgha_config.repository }}"
+          node: "{{ pgha_config.target }}"
+          options: "{{ dict(__pgha_options | zip(__pgha_options | map('extract', pgha_config))) }}"
       register: __pgha_reading
-      vars:
-        __pgha_options:
-          [restore_before, recover_database, recover_tables, recover_schemas, recover_into, recover_dump, search_from, search_to, search_limit]
 
 - name: Read the backups
   hosts: pgha_database

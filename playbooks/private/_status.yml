@@ -46,7 +46,7 @@
 
     - name: Result of pgha_status_query
       ansible.builtin.debug:
-        msg: "{{ pgha_status.report | pgha.cluster.status_query(pgha_config.status_query) }}"
+        msg: "{{ pgha_status.answer }}"
       when: pgha_config.status_query | length > 0
       # The callback pgha.cluster.summary prints only this task.
       tags: [pgha_query_result]

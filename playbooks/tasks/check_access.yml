@@ -18,9 +18,11 @@
       register: __pgha_deployed_access
 
     - name: Refuse a new way around the rules
-      pgha.cluster.cluster_access_check:
-        bypasses: "{{ pgha_config.proxy_access.bypasses }}"
-        layout: "{{ pgha_config.proxies }}"
-        networks: "{{ pgha_config.proxy_access.networks }}"
-        deployed: "{{ ansible_play_hosts | map('extract', hostvars, '__pgha_deployed_access') }}"
+      pgha.cluster._check:
+        call: operations.deploy.check_access
+        with:
+          wanted: "{{ pgha_config.proxy_access.bypasses }}"
+          layout: "{{ pgha_config.proxies }}"
+          networks: "{{ pgha_config.proxy_access.networks }}"
+          deployed: "{{ ansible_play_hosts | map('extract', hostvars, '__pgha_deployed_access') }}"
       run_once: true

@@ -17,7 +17,6 @@ from ansible.utils.vars import load_extra_vars
 from ..filter.configuration import KEYS
 from ..module_utils.common.errors import PghaError, system_refused
 from ..module_utils.inventory.schema import INVENTORY, PREFIX, RUN_OPTIONS
-from ..modules import cluster_check
 from ..plugin_utils.controller_checks import ControllerChecks
 from ..plugin_utils.variable_references import is_late, refuse_unresolvable
 
@@ -78,6 +77,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             load_extra_vars(self._loader),
         )
         warnings = refuse_unresolvable(templar, variables, extra_vars)
-        arguments = {"servers": templar.template(DEFERRED["servers"])}
-        result = ControllerChecks(templar, extra_vars).inventory(cluster_check, arguments, variables)
+        result = ControllerChecks(templar, extra_vars).inventory(templar.template(DEFERRED["servers"]), variables)
         return {"summary": result["lines"], "warnings": warnings + result["warnings"]}

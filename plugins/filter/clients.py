@@ -31,12 +31,6 @@ def proxies(topology: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[s
     return proxy_layout.layout(topology, values, int(variables.get("postgresql_port") or 5432))
 
 
-def connection_strings(layout: Mapping[str, Any], variables: Mapping[str, Any], ca_file: str) -> list[str]:
-    """Return the lines that tell the operator how to connect."""
-    values = _values(variables, "databases", "users", "virtual_addresses", "client_networks")
-    return proxy_layout.connection_strings(layout, values, ca_file)
-
-
 def proxy_access(
     layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any], host: str = ""
 ) -> dict[str, list[str]]:
@@ -87,8 +81,6 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "connection_strings": connection_strings,
-            "hba_bypasses": hba_bypasses,
             "pool_passwd": pool_passwd,
             "pooling": pooling,
         }

@@ -6,13 +6,12 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.common.text.status_query import query
 from ..module_utils.inventory.backup.layout import backup_layout
-from ..module_utils.inventory.topology import discovered_of, observed_of, topology
+from ..module_utils.inventory.topology import topology
 from ..module_utils.inventory.variables import canonical, canonical_server
 from ..plugin_utils.filter_errors import filter_errors
 
@@ -33,33 +32,6 @@ def cluster_topology(
         )
 
 
-def since(hostvars: Any, names: list[str], variable: str) -> dict[str, list[str] | None]:
-    """Return what has changed on each host since the last deploy; None for a host without a result."""
-    return {name: (hostvars[name].get(variable) or {}).get("differences") for name in names}
-
-
-def probed(hostvars: Any, layout: dict[str, Any]) -> list[dict[str, Any]]:
-    """Return what preflight.yml has registered on each host."""
-    found = []
-    for name in layout["addresses"]:
-        variables = hostvars[name]
-        gathered, probes = variables.get("__pgha_gathered") or {}, variables.get("__pgha_probes") or {}
-        lost = next((result["msg"] for result in (gathered, probes) if result.get("unreachable")), "")
-        found.append(
-            {
-                "name": name,
-                "node": name in layout["database"],
-                "error": lost or variables.get("__pgha_error"),
-                "facts": {
-                    key.removeprefix("ansible_"): value for key, value in gathered.get("ansible_facts", {}).items()
-                },
-                "problems": variables.get("__pgha_problems"),
-                "probes": probes.get("host"),
-            }
-        )
-    return found
-
-
 def _shorter(path: str, start: str) -> str:
     relative = os.path.relpath(path, start)
     return min(relative, path, key=len)
@@ -76,22 +48,11 @@ def how_to_call(
     return " ".join(word for word in (_shorter(program, start), inventories, options.strip(), prefix) if word)
 
 
-def status_query(report: Mapping[str, Any], expression: str) -> str:
-    """Return what a JMESPath expression selects from the status JSON."""
-    with filter_errors():
-        return query(report, expression)
-
-
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "discovered": discovered_of,
-            "observed": observed_of,
-            "since": since,
-            "_probed": probed,
             "backup_layout": backup_layout,
-            "status_query": status_query,
         }

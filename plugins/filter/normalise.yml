@@ -10,7 +10,7 @@ DOCUMENTATION:
     - Reads booleans and numbers in strings, keywords in any case, addresses with a prefix length, dotted netmasks, and a scalar in
       place of a list. Null and a blank string give the variable's default, and so does a variable that is not set, unless it is required.
     - Fails for a variable that is set and refers to an undefined one. The name of a node is returned as the inventory spells it.
-    - Fails for an invalid boolean or keyword. Other invalid values are returned unchanged; M(pgha.cluster.cluster_check) refuses them.
+    - Fails for an invalid boolean or keyword. Other invalid values are returned unchanged; C(validate.yml) refuses them.
   positional: name
   options:
     _input:

@@ -1,16 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a pure ``cluster_*`` module on the controller, after the checks that need Ansible's variables.
-
-This plugin util is private to the collection."""
+"""The checks of the command line and the inventory that need Ansible's variables."""
 
 from __future__ import annotations
 
 import contextlib
-import json
 from collections.abc import Iterable, Mapping
-from types import ModuleType
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
@@ -23,25 +19,10 @@ from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
-from ..module_utils.operations.reasons import refuse_operation
-from ..module_utils.stacks.registry import read_discovered
+from ..module_utils.operations import validate
 from .controller_files import read_text
 
 OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
-FOR_STANDBY_CLUSTERS = (
-    "_preflight_check", "_promotion_check", "_removal_check", "cluster_access_check", "cluster_data_plan",
-    "cluster_deploy_check", "cluster_drill_check", "cluster_rebuild_check", "cluster_status",
-)  # fmt: skip
-"""The checks that know a standby cluster. Every other operation is refused there."""
-
-
-def _has_peer(server: Mapping[str, Any]) -> bool:
-    return bool((server.get("vitals") or {}).get("site"))
-
-
-def _decide(module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    # Plain data, as a separate module process would return it.
-    return dict(json.loads(json.dumps(module.decide(arguments))))
 
 
 def refuse_invalid_options(templar: Any, extra_vars: Mapping[str, Any]) -> None:
@@ -63,17 +44,7 @@ class ControllerChecks:
         self._templar = templar
         self._extra_vars = extra_vars
 
-    def operation(self, module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """Check only the command line first: a later mistake in the inventory must not block a failover."""
-        refuse_invalid_options(self._templar, self._extra_vars)
-        servers = arguments.get("servers") or ()
-        if module.__name__.rpartition(".")[2] not in FOR_STANDBY_CLUSTERS and any(map(_has_peer, servers)):
-            refuse_operation(read_discovered(servers), str(arguments.get("target") or ""))
-        return _decide(module, arguments)
-
-    def inventory(
-        self, module: ModuleType, arguments: Mapping[str, Any], variables: Mapping[str, Any]
-    ) -> dict[str, Any]:
+    def inventory(self, servers: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Check the variables of every host first."""
         refuse_invalid_options(self._templar, self._extra_vars)
         groups = variables["groups"]
@@ -85,10 +56,8 @@ class ControllerChecks:
         per_node = [self._config_values(node) for node in nodes]
         warnings = check_config_files(per_node)
         self._check_certificates((*nodes, *others))
-        values = arguments.get("values")
-        if values is None:
-            values = self._cluster_values(variables) | self._node_values(nodes, per_node)
-        result = _decide(module, {**arguments, "values": values})
+        values = self._cluster_values(variables) | self._node_values(nodes, per_node)
+        result = validate.check(servers, values)
         for name in ("standby_of", "standby_cluster"):
             if written := normalise(name, values.get(name)).get("ca"):
                 authority(written, read_text)

@@ -2,6 +2,7 @@
 """Each task that calls a function by name agrees with that function."""
 
 import inspect
+import re
 import subprocess
 import sys
 import typing
@@ -14,11 +15,23 @@ from .house import ROOT, files, load, mappings, name_of
 PROVIDED = {"_node": {"check_mode", "token"}, "_check": {"check_mode", *_check.PROVIDED}}
 
 
+def functions(call):
+    """Return the name, or for ``{{ variable }}`` each value that a playbook gives that variable."""
+    if not (template := re.fullmatch(r"{{ (\w+) }}", call)):
+        return [call]
+    found = {
+        one[template[1]] for path in files("playbooks/*.yml") for one in mappings(load(path)) if template[1] in one
+    }
+    assert found, call
+    return sorted(found)
+
+
 def tasks(action):
     for path in files("roles/*.yml", "playbooks/*.yml"):
         for task in mappings(load(path)):
             if given := task.get(f"pgha.cluster.{action}"):
-                yield name_of(path), given["call"], given.get("with", {})
+                for name in functions(given["call"]):
+                    yield name_of(path), name, given.get("with", {})
 
 
 def test_each_call_has_the_arguments_of_its_function():

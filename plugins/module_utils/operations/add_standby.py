@@ -1,21 +1,21 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preconditions of ``add_standby.yml``.
-
-This module util is private to the collection.
-"""
+"""Preconditions of ``add_standby.yml``."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Role
-from .membership import in_service, no_even_split, single_primary, stable
-from .reasons import no_such_node
+from .membership import in_service, no_even_split, read_members, single_primary, stable
+from .reasons import NAME_TARGET, no_such_node
 
 
 def joined(cluster: ClusterState, target: str) -> bool:
@@ -69,3 +69,19 @@ def add_verdict(cluster: ClusterState, target: str) -> Verdict:
     if cluster.config.fenced and target not in cluster.config.fenced:
         reasons.append(unsafe("not_fenced", f"{target} has no fence device, but the other nodes do."))
     return judge(reasons)
+
+
+@reads
+def check(servers: list[dict[str, Any]], expected: dict[str, Any], target: str) -> Result:
+    """Refuse unless the target may be added. It is not ``needed`` for a member that streams."""
+    cluster = read_members(servers, expected)
+    verdict = add_verdict(cluster, target)
+    if verdict.blocks:
+        raise PghaError(
+            f"Nothing was changed: {target or 'no node'} was not added. " + " ".join(verdict.objections),
+            expected="one primary, every other node an online member, and a reachable node to add",
+            next_step=NAME_TARGET,
+        )
+    needed = not joined(cluster, target)
+    plan = [f"{target} becomes a member and a standby."] if needed else []
+    return {"needed": needed, "lines": [*(reason.message for reason in verdict.reasons), *plan]}

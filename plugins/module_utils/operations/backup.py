@@ -1,19 +1,23 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the hosts for ``backup.yml``, ``verify_backup.yml`` and ``restore.yml``, and checks their preconditions.
-
-Pure. This module util is private to the collection.
-"""
+"""Chooses the hosts for ``backup.yml``, ``verify_backup.yml`` and ``restore.yml``, and checks their preconditions."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+import json
+from dataclasses import asdict, dataclass
+from typing import Any
 
+from ..backup.target import Target
+from ..common.calls import Result, reads
 from ..common.errors import PghaError
+from ..inventory.backup.recovery import recovery_arguments, search_arguments
+from ..inventory.backup.restore_target import restore_target
 from ..model.backups import SECOND
 from ..model.cluster import ClusterState, NodeState
 from ..postgres.disk_space import spare_of
+from ..stacks.registry import read_discovered
 
 STATUS = "run the status playbook. Nothing was changed."
 
@@ -112,3 +116,69 @@ def restore_order(cluster: ClusterState, primary: str) -> RestoreOrder:
     node = next(iter([*(one.name for one in cluster.primaries), *has_disk]), primary)
     deployed = any(one.member.verified or one.disk_configured for one in cluster.nodes)
     return RestoreOrder(node, bare=not (deployed and all(one.backup for one in cluster.nodes)))
+
+
+def _sources(cluster: ClusterState, name: str, repository: str) -> Result:
+    usable, warnings = stanzas(cluster, name, repository)
+    primary = next((node.name for node in cluster.primaries if node.backup), "")
+    return {"primary": primary, "source": usable[0], "stanzas": usable, "warnings": warnings}
+
+
+def _target(options: dict[str, Any]) -> Target:
+    to, point = (str(options.get(name, "")) for name in ("restore_to", "restore_point"))
+    return restore_target(to, point, options.get("restore_timeline", 0), options.get("restore_before", ""))
+
+
+@reads
+def check_backup(servers: list[dict[str, Any]], name: str = "", repository: str = "") -> Result:
+    """Return the primary, the standbys and the stanzas of a backup.
+
+    :param name: that of the cluster.
+    :param repository: ``first`` or ``second``; empty for those that work.
+    """
+    cluster = read_discovered(servers)
+    standbys = [node.name for node in cluster.nodes if node.is_standby and node.backup]
+    order = {"node": backup_node(cluster), "standbys": standbys if cluster.capabilities.streaming else []}
+    return {**order, **_sources(cluster, name, repository)}
+
+
+@reads
+def check_verification(servers: list[dict[str, Any]], name: str = "", repository: str = "", node: str = "") -> Result:
+    """Return the node that restores the latest backup on trial."""
+    cluster = read_discovered(servers)
+    return {"node": verify_node(cluster, node), **_sources(cluster, name, repository)}
+
+
+@reads
+def check_search(
+    servers: list[dict[str, Any]], options: dict[str, Any], name: str = "", repository: str = "", node: str = ""
+) -> Result:
+    """Return the job of find_transactions.yml, for its run options without their prefix."""
+    return {"arguments": search_arguments(options), **check_verification(servers, name, repository, node)}
+
+
+@reads
+def check_recovery(
+    servers: list[dict[str, Any]], options: dict[str, Any], name: str = "", repository: str = "", node: str = ""
+) -> Result:
+    """Return the job of recover_data.yml, for its run options without their prefix."""
+    cluster, arguments = read_discovered(servers), recovery_arguments(options, _target(options))
+    node = verify_node(cluster, node) if options["recover_dump"] else recovery_node(cluster, node)
+    rooms = f"--rooms={json.dumps(rooms_beside(cluster, node))}"
+    return {"node": node, "arguments": [*arguments, rooms], **_sources(cluster, name, repository)}
+
+
+@reads
+def check_restore(
+    servers: list[dict[str, Any]], options: dict[str, Any], name: str = "", repository: str = "", node: str = ""
+) -> Result:
+    """Return the target and the job of restore.yml.
+
+    :param node: the one to use if there is no primary.
+    """
+    cluster, target = read_discovered(servers), _target(options)
+    order, sources = restore_order(cluster, node), _sources(cluster, name, repository)
+    if order.bare:
+        # New servers get every repository of the inventory.
+        del sources["stanzas"]
+    return {"target": asdict(target), "arguments": ["recover", *target.arguments()], **asdict(order), **sources}

@@ -1,25 +1,38 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The plan and preconditions of ``deploy.yml``. They are checked before any node is touched.
-
-This module util is private to the collection.
-"""
+"""The plan and preconditions of ``deploy.yml``. They are checked before any node is touched."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
+from typing import Any
 
+from ..common.calls import Result, acts, reads
+from ..common.deploy.phases import PHASES, needs_facts, ordered
 from ..common.errors import PghaError
+from ..common.files import write_atomically
+from ..inventory.proxy import layout as proxy_layout
+from ..inventory.proxy.access import TITLES, bypasses, rules_of
+from ..inventory.variables import canonical
 from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig
 from ..model.manager import Membership
+from ..postgres.config.hba_file import Entry
 from ..runtime.site_state import Phase
 from ..stacks.base import Stack
+from ..stacks.registry import read_discovered, stack_named
 from .data_plan import Action, NodeData, Step, data_plan, node_data, refuse_obstacles
+from .reasons import knows_standby_clusters
 from .settings import refuse_too_few, refuse_without_logical
 from .standby_cluster import deploy_steps
+
+NOTHING = (
+    "Nothing to do: neither the inventory nor the nodes have changed since the last deploy. To run every task "
+    "anyway: -e pgha_thorough=true"
+)
 
 
 @dataclass(frozen=True)
@@ -183,3 +196,107 @@ def reasons_for_full_run(
         if node.disk and node.disk.disconnected:
             yield f"{node.name}: its disk is disconnected from its peer (StandAlone)"
     yield from (f"{name}: did not report its state" for name, changed in changes.items() if changed is None)
+
+
+@reads
+@knows_standby_clusters
+def plan_data(
+    servers: list[dict[str, Any]],
+    primary: str,
+    *,
+    name: str = "",
+    leaving: str = "",
+    peer: str = "",
+    restored: bool = False,
+) -> Result:
+    """Return what each node's data directory needs. Data that the cluster has verified outranks the inventory.
+
+    :param primary: the node that the cluster starts from while it has no verified data.
+    :param name: that of the cluster, which identifies its shared disk.
+    :param leaving: the node that is being removed. Any other member that the inventory omits is refused.
+    :param peer: ``source`` with ``pgha_standby_of``, and ``standby`` with ``pgha_standby_cluster``.
+    :param restored: the primary was just restored, so the data of an unverified node is not compared with it.
+    """
+    cluster = read_discovered(servers, ClusterConfig(name=name))
+    planned = plan(stack_named(cluster.stack), cluster, primary, leaving, restored=restored, peer=peer)
+    return {
+        "actions": {step.node: step.action.value for step in planned.steps},
+        "steps": [{"server": step.node, "action": step.action.value, "reason": step.reason} for step in planned.steps],
+        "lines": [f"{step.node}: {step.action.value} ({step.reason})" for step in planned.steps],
+        "joining": list(planned.joining),
+        "resources": list(cluster.manager.resources),
+        "first": planned.first,
+        "empty": planned.empty,
+        "owner": dict(planned.service_ids),
+    }
+
+
+@reads
+@knows_standby_clusters
+def due_phases(
+    servers: list[dict[str, Any]],
+    actions: dict[str, str],
+    since: dict[str, list[str] | None],
+    phases: list[str] | None = None,
+    *,
+    thorough: bool = False,
+) -> Result:
+    """Return the phases that have to run. An unknown state needs all.
+
+    :param actions: from :func:`plan_data`.
+    :param since: for each host, what has changed according to its deploy record.
+    :param phases: those that the changes need. Without it, any change needs all.
+    """
+    reasons = list(reasons_for_full_run(read_discovered(servers), actions, since))
+    changes = [f"{host}: {change}" for host, changed in since.items() for change in changed or ()]
+    everything = reasons or thorough or (changes and phases is None)
+    phases = ordered(PHASES if everything else phases or ())
+    full, due = len(phases) == len(PHASES), bool(phases or changes)
+    partly = [] if full else [f"Only these phases run: {', '.join([*phases, 'roles and databases'])}."]
+    return {
+        "due": due,
+        "full": full,
+        "phases": phases,
+        "needs_facts": needs_facts(phases),
+        "lines": [*reasons, *changes, *partly] if due else [NOTHING],
+    }
+
+
+@reads
+def check_access(
+    wanted: list[str], layout: dict[str, Any], networks: list[str], deployed: list[dict[str, Any]]
+) -> Result:
+    """Refuse a rule of ``postgresql_hba`` that a proxy cannot enforce, unless that combination is deployed already.
+
+    :param wanted: the ``bypasses`` of ``pgha_config.proxy_access``.
+    :param deployed: the proxies and the rules of each node and proxy host.
+    """
+    existing = {
+        str(bypass)
+        for proxy in TITLES
+        if any(host["proxies"][proxy]["configured"] for host in deployed)
+        for rules in (rules_of(Entry(**entry) for entry in host["hba"]) for host in deployed)
+        for address in layout["hosts"].values()
+        for bypass in bypasses(proxy, rules, {}, networks, address)
+    }
+    if new := [bypass for bypass in wanted if bypass not in existing]:
+        raise PghaError(
+            "A proxy cannot enforce postgresql_hba:\n" + "\n".join(f"  - {bypass}" for bypass in new),
+            next_step='change the rules (docs/guides/proxies.md, "Who may connect"), or set pgha_accept_hba_bypass: '
+            "true. No host was changed.",
+        )
+    return {"warnings": [f"postgresql_hba: {bypass}." for bypass in wanted]}
+
+
+@acts
+def publish_connection(
+    hostvars: Any, layout: dict[str, Any], authorities: str, ca_file: Path, *, check_mode: bool
+) -> Result:
+    """Save the certificates that clients have to trust, and return the connection strings."""
+    outdated = not check_mode and not (ca_file.is_file() and ca_file.read_text(encoding="utf-8") == authorities)
+    if outdated:
+        write_atomically(ca_file, authorities, 0o644)
+    # Some may be set only for the nodes.
+    node, names = hostvars[next(iter(layout["nodes"]))], ("databases", "users", "virtual_addresses", "client_networks")
+    values = {name: canonical(name, node.get(f"pgha_{name}")) for name in names}
+    return {"changed": outdated, "lines": proxy_layout.connection_strings(layout, values, str(ca_file))}

@@ -5,15 +5,18 @@
 
 Each node has acknowledged commits that the other lacks, so some are lost either way, and the operator names the victim.
 Nothing is discarded unless the disks have diverged and the victim does not run the service.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+from typing import Any
+
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState
 from ..stacks.disks import DrbdDisk
+from ..stacks.registry import read_discovered
 from ..storage.drbd.split_brain import Relation, Report, report
 from .reasons import no_such_node
 
@@ -55,3 +58,27 @@ def resolved(cluster: ClusterState) -> bool:
     """Return whether there is nothing to resolve: both disks are up and connected, and share one history."""
     connected = [disk for disk in _disks_up(cluster).values() if disk.connected]
     return len(connected) == len(cluster.nodes) and compare(cluster).relation in (Relation.SAME, Relation.BEHIND)
+
+
+@reads
+def check(servers: list[dict[str, Any]], victim: str) -> Result:
+    """Refuse unless the victim may discard its writes, or there is nothing to resolve."""
+    cluster = read_discovered(servers)
+    if cluster.node(victim) and resolved(cluster):
+        line = "The disks are connected and share one history: there is nothing to resolve."
+        return {"needed": False, "victim": victim, "lines": [line]}
+    verdict = victim_verdict(cluster, victim)
+    if verdict.blocks:
+        compared = compare(cluster)
+        raise PghaError(
+            "Nothing was discarded: " + " ".join(reason.message for reason in verdict.reasons),
+            said=" ".join(compared.as_victim(one) for one in compared.copies).strip() or None,
+            expected="two disks that are up and have diverged, and a victim that does not run the service",
+            next_step="run the status playbook, which reports the problems; name the victim with -e pgha_victim=<node>",
+        )
+    plan = f"{victim} is resynchronized from its peer."
+    return {
+        "needed": True,
+        "victim": victim,
+        "lines": [*(reason.message for reason in verdict.reasons), plan],
+    }

@@ -1,18 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preconditions of ``drbd_verify.yml``: whether an online verification may run now, and on which node it starts.
-
-This module util is private to the collection.
-"""
+"""Preconditions of ``drbd_verify.yml``: whether an online verification may run now, and on which node it starts."""
 
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState
 from ..stacks.disks import DrbdDisk
+from ..stacks.registry import read_discovered
+from .reasons import SEE_STATUS
 
 
 def source(cluster: ClusterState) -> str:
@@ -41,3 +43,18 @@ def verification_verdict(cluster: ClusterState) -> Verdict:
     else:
         reasons.append(unknown("no_primary", "No disk is Primary, so neither copy is authoritative."))
     return judge(reasons)
+
+
+@reads
+def check(servers: list[dict[str, Any]]) -> Result:
+    """Return the node on which the verification starts. One that is already running is no obstacle."""
+    cluster = read_discovered(servers)
+    verdict, name = verification_verdict(cluster), source(cluster)
+    if verdict.blocks:
+        raise PghaError(
+            "The verification is refused: " + " ".join(verdict.objections),
+            expected="one Primary and one Secondary disk, connected and UpToDate, with no resync running",
+            next_step=f"{SEE_STATUS}; then run this again",
+        )
+    plan = f"Every block of {name} is compared with the other disk's. Status shows the progress."
+    return {"server": name, "lines": [*(reason.message for reason in verdict.reasons), plan]}

@@ -4,25 +4,33 @@
 """Preconditions of ``drill.yml``: which faults it runs, and whether it may.
 
 A drill takes redundancy away on purpose, so it needs a cluster without any problem.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+import json
+import time
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
 
+from ..common.calls import Result, acts, reads
 from ..common.errors import UNCHANGED, PghaError
-from ..common.verdict import Reason, Verdict, judge, safe, unsafe
+from ..common.verdict import Reason, Value, Verdict, judge, safe, unsafe
+from ..drill import verdict as drill_verdict
 from ..drill.faults import BY_CODE, Fault
+from ..drill.html import as_html
 from ..model.cluster import ClusterState
 from ..model.config import Mode
 from ..model.findings import problems
-from ..status.report import Health, Status
+from ..site.takeover import Takeover
+from ..stacks.registry import read_observed
+from ..status.report import Health, Status, assess
+from ..status.text import table
 from .reasons import SEE_STATUS, no_postgresql
 from .standby_cluster import held, promotion_plan
-from .switchover import choose, switchover_verdict
+from .switchover import ACCEPTABLE, choose, switchover_verdict
 
 DATA_LOSS = "data_loss"
 
@@ -118,3 +126,71 @@ def drill_plan(status: Status, wanted: Sequence[str], accepted: Collection[str],
             *_fault_reasons(cluster, faults, accepted),
         ]
     return Plan(tuple(faults), judge(reasons))
+
+
+@reads
+def check(
+    observed: list[dict[str, Any]],
+    expected: dict[str, Any],
+    *,
+    faults: Sequence[str] = (),
+    accept: Sequence[str] = (),
+    client: str = "localhost",
+    target: str = "",
+    hold: bool = False,
+) -> Result:
+    """Return the faults of a drill, or on a standby cluster the ``node`` that becomes the test copy.
+
+    :param hold: that copy stays writable.
+    """
+    status = assess(read_observed(observed, expected))
+    if status.cluster.follows:
+        node, lines = takeover_plan(status, faults, target, hold=hold)
+        return {"faults": [], "node": node, "lines": lines}
+    if hold:
+        raise PghaError("pgha_drill_hold is for a standby cluster, and this one is in production. Nothing was changed.")
+    plan = drill_plan(status, faults, accept, client)
+    if plan.verdict.blocks:
+        codes = sorted({one.code for one in plan.verdict.reasons if one.value is not Value.SAFE})
+        acceptable = set(codes) <= {*ACCEPTABLE, DATA_LOSS}
+        raise PghaError(
+            f"The drill is refused: {' '.join(plan.verdict.objections)} Nothing was changed.",
+            next_step=f"to accept that, add -e pgha_accept={','.join(codes)}" if acceptable else SEE_STATUS,
+        )
+    lines = [reason.message for reason in plan.verdict.reasons]
+    lines.append(f"The drill of {status.cluster.config.name} interrupts your clients with each of these faults:")
+    lines += [f"{number}. {fault.title}" for number, fault in enumerate(plan.faults, 1)]
+    return {"faults": [fault.code for fault in plan.faults], "lines": lines}
+
+
+@acts
+def write_report(
+    expected: dict[str, Any],
+    faults: list[str],
+    directory: Path,
+    *,
+    figures: dict[str, Any] | None = None,
+    events: Sequence[dict[str, Any]] = (),
+    error: str = "",
+    takeover: dict[str, Any] | None = None,
+) -> Result:
+    """Write the JSON and the HTML report. A drill that has not passed is a result, and not a failure.
+
+    :param figures: the last ones of the traffic, if it ever ran.
+    :param error: why the drill was aborted.
+    :param takeover: on a standby cluster, what its node has recorded. The report is then of that alone.
+    """
+    now, about = time.gmtime(), {key: expected[key] for key in ("cluster", "stack", "mode")}
+    about["finished"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", now)
+    if takeover:
+        record = Takeover(**takeover)
+        report, html, lines = record.report(about), record.as_html(about), record.lines()
+    else:
+        report = drill_verdict.report(about, faults, figures or {}, events, error)
+        html, lines = as_html(report), [drill_verdict.headline(report), *report["problems"][1:], ""]
+        lines += table([drill_verdict.COLUMNS, *map(drill_verdict.row, report["faults"])])
+    stem = directory / f"drill-{about['cluster']}-{time.strftime('%Y%m%dT%H%M%SZ', now)}"
+    files = {f"{stem}.json": json.dumps(report, indent=2) + "\n", f"{stem}.html": html}
+    for path, text in files.items():
+        Path(path).write_text(text, encoding="utf-8")
+    return {"changed": True, "report": report, "files": list(files), "lines": [*lines, "", *files]}

@@ -1,18 +1,18 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judges what ``preflight.yml`` has found: every obstacle to a deploy, and what could not be checked. Pure.
-
-This module util is private to the collection.
-"""
+"""Judges what ``preflight.yml`` has found: every obstacle to a deploy, and what could not be checked. Pure."""
 
 from __future__ import annotations
 
 import re
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
-from ..common.verdict import Reason, safe, unsafe
+from ..common.calls import Result, reads
+from ..common.verdict import Reason, Value, safe, unsafe
 from ..model.ports import Port
 from ..storage.drbd import exposure
 
@@ -38,7 +38,7 @@ class FenceAnswer:
 
 @dataclass(frozen=True)
 class Probes:
-    """The result of the module ``_preflight_info``. The times are those of the host's clock."""
+    """The result of :func:`.probes.probe`. The times are those of the host's clock."""
 
     started: float
     ended: float
@@ -174,3 +174,39 @@ def findings(
     own = {vip for found in probed.values() for vip in found.own_vips}
     for vip in sorted({vip for found in probed.values() for vip in found.taken_vips} - own):
         yield unsafe("vip", f"Another machine answers on the VIP {vip}; choose an unused address.")
+
+
+def _host(name: str, variables: Mapping[str, Any], *, node: bool) -> Host:
+    """Convert what preflight.yml has registered on a host."""
+    gathered, probed = variables.get("__pgha_gathered") or {}, variables.get("__pgha_probes") or {}
+    lost = next((result["msg"] for result in (gathered, probed) if result.get("unreachable")), "")
+    facts = {key.removeprefix("ansible_"): value for key, value in gathered.get("ansible_facts", {}).items()}
+    if found := probed.get("host"):
+        blocked, fencing = [Port(**port) for port in found["blocked"]], [FenceAnswer(**row) for row in found["fencing"]]
+        found = Probes(**{**found, "blocked": blocked, "fencing": fencing})
+    return Host(
+        name,
+        node=node,
+        error=" ".join(str(lost or variables.get("__pgha_error") or "").split()),
+        family=facts.get("os_family", ""),
+        platform=f"{facts['distribution']} {facts['distribution_major_version']}" if "distribution" in facts else "",
+        architecture=facts.get("architecture", ""),
+        python=tuple(facts.get("python", {}).get("version_info", PYTHON)[:2]),
+        problems=variables.get("__pgha_problems") or (),
+        probes=found or None,
+    )
+
+
+@reads
+def report(
+    hostvars: Any, names: list[str], nodes: list[str], ports: list[Port], drbd_exposed_on: Sequence[str] = ()
+) -> Result:
+    """Return the obstacles on these hosts. It does not fail, so that the playbook can print them all."""
+    hosts = [_host(name, hostvars[name], node=name in nodes) for name in names]
+    since = min(map(float, filter(None, (hostvars[name].get("__pgha_probed_at") for name in names))), default=0.0)
+    found = list(findings(hosts, ports, (since, time.time()), drbd_exposed_on))
+    obstacles = [reason for reason in found if reason.value is not Value.SAFE]
+    lines = [f"Obstacle: {reason.message}" for reason in obstacles]
+    lines += [f"Note: {reason.message}" for reason in found if reason.value is Value.SAFE]
+    lines += [] if obstacles else [f"No obstacle on {', '.join(host.name for host in hosts)}."]
+    return {"obstacles": [reason.code for reason in obstacles], "lines": lines}

@@ -4,16 +4,22 @@
 """Preconditions of ``reload.yml``, and the settings that are pending a restart afterwards.
 
 All nodes reload or none does: a standby that keeps the old settings would behave differently after a failover.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+from typing import Any
+
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
+from ..migrations.lower_limits import refuse_lowered
 from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig
 from ..model.service import Role
-from .reasons import no_postgresql
+from ..stacks.registry import read_discovered
+from .reasons import SEE_STATUS, no_postgresql
+from .settings import refuse_too_few
 
 
 def _node(node: NodeState) -> Reason:
@@ -46,3 +52,30 @@ def pending_restarts(cluster: ClusterState) -> dict[str, list[str]]:
         for name in node.settings.restart_pending:
             settings.setdefault(name, []).append(node.name)
     return dict(sorted(settings.items()))
+
+
+@reads
+def check(servers: list[dict[str, Any]], command: str = "ansible-playbook playbooks/") -> Result:
+    """Refuse a reload that would miss a node, and settings with which a standby would not start.
+
+    Right after a reload, the settings that are ``waiting`` are those that it could not apply.
+    """
+    cluster = read_discovered(servers, ClusterConfig(command=command))
+    verdict, play = reload_verdict(cluster), cluster.config.play
+    if verdict.blocks:
+        raise PghaError(
+            "The reload is refused: " + " ".join(verdict.objections),
+            expected="a running cluster whose nodes are all reachable",
+            next_step=f"{SEE_STATUS}; deploy.yml creates a cluster and add_standby.yml adds a node to one",
+        )
+    names = {node.name for node in cluster.nodes}
+    refuse_lowered(cluster)
+    refuse_too_few(cluster, names)
+    pending = pending_restarts(cluster)
+    listed = [f"{name} is pending a restart on {', '.join(nodes)}" for name, nodes in pending.items()]
+    nothing = "No setting is pending a restart: all of them are in effect."
+    return {
+        "waiting": pending,
+        "lines": [reason.message for reason in verdict.reasons],
+        "waiting_lines": [*listed, f"next: {play('rolling_restart')}"] if pending else [nothing],
+    }

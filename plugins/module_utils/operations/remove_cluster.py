@@ -4,16 +4,18 @@
 """The plan and preconditions of ``remove_cluster.yml``.
 
 The node that stays must have every commit, and no other may be able to come back as a primary (S1).
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
+from typing import Any
 
+from ..common.calls import Result, reads
 from ..common.errors import UNCHANGED, PghaError
 from ..model.cluster import ClusterState, NodeState
+from ..stacks.registry import read_discovered
+from .reasons import knows_standby_clusters
 
 
 def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | None:
@@ -56,3 +58,27 @@ def survivor(cluster: ClusterState, begun: Collection[str], lost: str, accept: C
             next_step=f"run the status playbook, and follow its advice. {UNCHANGED}",
         )
     return node.name
+
+
+@reads
+@knows_standby_clusters
+def check(
+    servers: list[dict[str, Any]], begun: Sequence[str] = (), lost: str = "", accept: Sequence[str] = ()
+) -> Result:
+    """Return what becomes of each node. The parameters are those of :func:`survivor`."""
+    cluster = read_discovered(servers)
+    if any(node.vitals.move for node in cluster.nodes):
+        raise PghaError("A logical move has not ended.", next_step=f"run end_move.yml first. {UNCHANGED}")
+    primary = survivor(cluster, begun, lost, accept)
+    standbys = [node.name for node in cluster.others(primary) if node.reached]
+    lines = [
+        f"{primary} restarts once, and is then a plain PostgreSQL that starts at boot.",
+        *(f"PostgreSQL on {name} stops, and cannot be started." for name in standbys),
+        f"The VIPs and the proxies stop: clients have to connect to the address of {primary}.",
+        "There is no more failover, WAL archiving or backup. No data directory and no backup is deleted.",
+    ]
+    ends = "follows its source" if cluster.follows else "mounts its disk"
+    lines = lines if primary else [*lines[1:-2], f"The cluster no longer {ends}. No data is deleted."]
+    reader = primary or next(iter(standbys), "")
+    lines.append(f"The cluster's secrets are deleted. Of the nodes, only {reader} can still read the backups.")
+    return {"primary": primary, "standbys": standbys, "reads_backups": reader, "lines": lines}

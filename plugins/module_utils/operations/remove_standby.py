@@ -1,19 +1,21 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preconditions of ``remove_standby.yml``.
-
-This module util is private to the collection.
-"""
+"""Preconditions of ``remove_standby.yml``."""
 
 from __future__ import annotations
 
+from typing import Any
+
+from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
+from ..model.replication import slot_name
 from ..model.service import Role
-from .membership import in_service, no_even_split, single_primary, stable
-from .reasons import no_such_node
+from .membership import in_service, no_even_split, read_members, single_primary, stable
+from .reasons import NAME_TARGET, no_such_node
 
 
 def _target(node: NodeState) -> Reason:
@@ -52,3 +54,27 @@ def remove_verdict(cluster: ClusterState, target: str) -> Verdict:
         reasons.append(unsafe("last_standby", "no streaming standby would be left."))
     reasons += no_even_split(cluster, remaining)
     return judge(reasons)
+
+
+@reads
+def check(servers: list[dict[str, Any]], expected: dict[str, Any], target: str) -> Result:
+    """Refuse unless the target may be removed."""
+    cluster = read_members(servers, expected)
+    verdict = remove_verdict(cluster, target)
+    if verdict.blocks:
+        raise PghaError(
+            f"Nothing was changed: {target or 'no node'} was not removed. " + " ".join(verdict.objections),
+            expected="one primary, a streaming standby that remains, and another node to remove",
+            next_step=NAME_TARGET,
+        )
+    node = cluster.node(target)
+    return {
+        "reached": bool(node and node.reached),
+        "target": target,
+        "slot": slot_name(target),
+        "primary": cluster.primary.name if cluster.primary else "",
+        "lines": [
+            *(reason.message for reason in verdict.reasons),
+            f"{target} leaves the cluster; its data directory is left in place.",
+        ],
+    }

@@ -1,22 +1,22 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the operations do with a standby cluster, and the plan of ``promote_cluster.yml``.
-
-This module util is private to the collection.
-"""
+"""What the operations do with a standby cluster, and the plan of ``promote_cluster.yml``."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import asdict, dataclass
+from typing import Any
 
+from ..common.calls import Result, reads
 from ..common.errors import UNCHANGED, PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..runtime.site_state import Phase
+from ..stacks.registry import read_discovered
 from .data_plan import Action, Step
-from .reasons import SEE_STATUS, no_such_node
+from .reasons import SEE_STATUS, knows_standby_clusters, no_such_node
 
 _BEGUN = (Phase.FINISHING, Phase.PROMOTED)
 
@@ -171,3 +171,17 @@ def promotion_plan(cluster: ClusterState, target: str, preferred: str, accept: C
     if node.name in cluster.damaged and "data_damaged" not in accept:
         raise PghaError(f"{node.name} has damaged data.", next_step=f"add data_damaged to pgha_accept. {UNCHANGED}")
     return PromotionPlan(node.name, halt=True, promote=True)
+
+
+@reads
+@knows_standby_clusters
+def check_promotion(
+    servers: list[dict[str, Any]], target: str = "", preferred: str = "", accept: Sequence[str] = ()
+) -> Result:
+    """Return what is left of the promotion.
+
+    :param preferred: the node to take if several are equally good.
+    """
+    cluster = read_discovered(servers)
+    plan = promotion_plan(cluster, target, preferred, accept)
+    return {**asdict(plan), "reached": [node.name for node in cluster.nodes if node.reached]}

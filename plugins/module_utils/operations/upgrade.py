@@ -9,8 +9,10 @@ Pure. This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
+from typing import Any
 
+from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..model.replication import SLOT_PREFIX
 from ..postgres.instance import Instance
@@ -136,3 +138,10 @@ def plan(nodes: Nodes, *, streaming: bool, accepted: Collection[str]) -> Upgrade
     if reset := _reset_subscriptions(own, old):
         lines.append(f"The subscriptions {reset} stay disabled. For each, {RESUBSCRIBE}.")
     return UpgradePlan("upgrade", lines, orders, own.extensions)
+
+
+@reads
+def check(nodes: dict[str, dict[str, Any]], *, streaming: bool = True, accept: Sequence[str] = ()) -> Result:
+    """Return the plan for what ``inspect`` has found on each node."""
+    facts = {name: NodeFacts.of(found) for name, found in nodes.items()}
+    return asdict(plan(facts, streaming=streaming, accepted=accept))

@@ -161,11 +161,13 @@ class LocalProxies:
             "look": "__pgbouncer_look",
             "warning": "__pgbouncer_pooling.warning",
             "bypasses": "pgha_config.proxy_access.bypasses",
-            "strings": "pgha_config.proxies"
-            f" | pgha.cluster.connection_strings(hostvars.n1, '{place}/pgha-pgpool/ca.crt')",
+            "strings": "connection.lines",
         }
         cache = {"pgha.cluster._resolve": {}, "register": "pgha_config"}
-        tasks = [cache, show("{" + ", ".join(f"'{name}': {text}" for name, text in derived.items()) + "}")]
+        arguments = {"layout": "{{ pgha_config.proxies }}", "authorities": "", "ca_file": f"{place}/pgha-pgpool/ca.crt"}
+        call = {"call": "operations.deploy.publish_connection", "with": arguments}
+        connection = {"pgha.cluster._check": call, "check_mode": True, "register": "connection"}
+        tasks = [cache, connection, show("{" + ", ".join(f"'{name}': {text}" for name, text in derived.items()) + "}")]
         tasks[-1]["vars"] = include["vars"]
         play = {"hosts": "p1", "gather_facts": False, "vars_files": list(map(str, files)), "tasks": tasks}
         (place / "hosts.yml").write_text(yaml.safe_dump(inventory))

@@ -9,7 +9,11 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.inventory import FilterModule, cluster_topology, how_to_call
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import servers_of
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import (
+    discovered_of,
+    observed_of,
+    servers_of,
+)
 
 FILTERS = FilterModule().filters()
 
@@ -53,7 +57,7 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
         "n2": {"stack_pacemaker_discovered": {"crm": answering}},
         "n3": {},
     }
-    found = FILTERS["discovered"](hostvars, ["n1", "n2", "n3"], "pacemaker")
+    found = discovered_of(hostvars, ["n1", "n2", "n3"], "pacemaker")
     assert found[0] == {
         "name": "n1",
         "stack": "pacemaker",
@@ -72,7 +76,7 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
         "resources": ["disk"],
     }
     assert found[1]["failures"] == []
-    assert FILTERS["discovered"](hostvars, ["n1", "n2"], "pacemaker")[0]["beside"] == ["n3"]
+    assert discovered_of(hostvars, ["n1", "n2"], "pacemaker")[0]["beside"] == ["n3"]
     assert found[2]["member"] == "unclean"
     assert (found[2]["postgres"], found[2]["attributes"]) == ({}, {})
 
@@ -80,7 +84,7 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
 def test_a_node_without_a_result_is_unreachable() -> None:
     seen = {"server": {"addresses": ["10.0.0.11"]}}
     hostvars = {"n1": {"stack_pacemaker_observed": seen}, "n2": {"stack_pacemaker_observed": {"unreachable": True}}}
-    found = FILTERS["observed"](hostvars, ["n1", "n2"], "pacemaker")
+    found = observed_of(hostvars, ["n1", "n2"], "pacemaker")
     assert [(one["name"], one["reached"], one["addresses"]) for one in found] == [
         ("n1", True, ["10.0.0.11"]),
         ("n2", False, []),

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Severity
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.status import report
 from ansible_collections.pgha.cluster.plugins.module_utils.status.harm import NODE_DOWN, VOTE_LOST, WRITES
-from ansible_collections.pgha.cluster.plugins.modules.cluster_status import decide
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     crm,
@@ -34,8 +34,7 @@ def harm(before, after, answered=None, answers=None):
         ]
 
     found = {one["name"]: one if one["reached"] else {} for one in facts(before, answered)}
-    params = {"servers": facts(after, answers), "before": found, "expected": vars(EXPECTED), "path": ""}
-    return "\n".join(decide(params)["harm"])
+    return "\n".join(report(facts(after, answers), vars(EXPECTED), found=found)["harm"])
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,6 @@ from dataclasses import asdict
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.ports import Port
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import preflight
-from ansible_collections.pgha.cluster.plugins.modules import _preflight_check
 
 PORT = asdict(Port("n1", "PostgreSQL", 5432))
 DEBIAN = {"os_family": "Debian", "distribution": "Debian", "distribution_major_version": "12"}
@@ -17,15 +16,14 @@ DEVICE = {"name": "bmc", "server": "n2", "agent": "fence_ipmilan"}
 
 
 def obstacles(facts=None, clock=0, other=None, exposed=(), **probes):
-    def host(name, facts, probes, now):
-        found = {"started": now, "ended": now, "blocked": [], "fencing": [], **probes}
-        return {"name": name, "node": True, "facts": DEBIAN | facts, "probes": found}
+    def host(facts, probes, clock):
+        found = {"started": now + clock, "ended": now + clock, "blocked": [], "fencing": [], **probes}
+        gathered = {"ansible_facts": {f"ansible_{key}": value for key, value in (DEBIAN | facts).items()}}
+        return {"__pgha_gathered": gathered, "__pgha_probes": {"host": found}, "__pgha_probed_at": now}
 
     now = time.time()
-    hosts = [host("n1", facts or {}, probes, now + clock), host("n2", {}, other or {}, now)]
-    return _preflight_check.decide({"hosts": hosts, "ports": [PORT], "since": now, "drbd_exposed_on": exposed})[
-        "obstacles"
-    ]
+    hosts = {"n1": host(facts or {}, probes, clock), "n2": host({}, other or {}, 0)}
+    return preflight.report(hosts, list(hosts), list(hosts), [Port(**PORT)], exposed)["obstacles"]
 
 
 @pytest.mark.parametrize(

@@ -4,8 +4,7 @@
 """pgha_status_query."""
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.inventory import status_query
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.status_query import query
 
 REPORT = {"primary": "n1", "redundant": True, "problems": [], "servers": [{"name": "n1"}, {"name": "n2"}], "lag": None}
@@ -38,5 +37,5 @@ def test_a_string_is_printed_bare_and_anything_else_as_json(expression, printed)
     ],
 )
 def test_a_mistake_is_an_error_and_not_null(expression, error):
-    with pytest.raises(AnsibleFilterError, match=error):
-        status_query(REPORT, expression)
+    with pytest.raises(PghaError, match=error):
+        query(REPORT, expression)

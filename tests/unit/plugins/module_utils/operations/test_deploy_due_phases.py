@@ -6,7 +6,7 @@
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 PRIMARY, STANDBY = {"postgres": {"role": "primary"}}, {"postgres": {"role": "standby"}}
 ALONE = {"disk": {"resource": {"connection": "StandAlone"}}}
@@ -31,7 +31,7 @@ SAME: dict[str, Any] = {"n1": [], "n2": [], "v1": []}
 )
 def test_anything_else_needs_a_full_run(found: list[dict[str, Any]], more: dict[str, Any], said: str) -> None:
     servers = [{"name": f"n{number}", **one} for number, one in enumerate(found, 1)]
-    result = run_module("cluster_deploy_check", {"servers": servers, "actions": KEPT, "since": SAME, **more})
+    result = run_call("operations.deploy.due_phases", {"servers": servers, "actions": KEPT, "since": SAME, **more})
     assert result["due"] is not said.startswith("Nothing")
     assert " ".join(result["lines"]).startswith(said)
 
@@ -40,5 +40,5 @@ def test_anything_else_needs_a_full_run(found: list[dict[str, Any]], more: dict[
 def test_only_a_healthy_cluster_skips_phases(found, phases):
     servers = [{"name": f"n{number}", **node} for number, node in enumerate(found, 1)]
     changed = {"since": {**SAME, "n1": ["x"]}, "phases": ["access", "hosts", "access"]}
-    result = run_module("cluster_deploy_check", {"servers": servers, "actions": KEPT, **changed})
+    result = run_call("operations.deploy.due_phases", {"servers": servers, "actions": KEPT, **changed})
     assert (None if result["full"] else result["phases"]) == phases

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_rotation_check."""
+"""``operations.rotate_secrets.check``."""
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(first, second):
@@ -9,7 +9,7 @@ def check(first, second):
         {"name": name, "postgres": {"role": role, "running": True} if role else {}}
         for name, role in (("n1", first), ("n2", second))
     ]
-    return run_module("cluster_rotation_check", {"servers": nodes})
+    return run_call("operations.rotate_secrets.check", {"servers": nodes})
 
 
 def test_it_needs_a_primary_and_every_node():

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_upgrade_check, with the plan of operations/upgrade.py."""
+"""``operations.upgrade.check``, with the plan of operations/upgrade.py."""
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.upgrade import plan
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.facts import NodeFacts
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def places(version, **changes):
@@ -33,7 +33,7 @@ def journal(role, phase):
 
 
 def test_each_node_gets_its_order():
-    result = run_module("cluster_upgrade_check", {"nodes": nodes()})
+    result = run_call("operations.upgrade.check", {"nodes": nodes()})
     assert {name: one["role"] for name, one in result["orders"].items()} == {"n1": "primary", "n2": "standby"}
     assert (result["action"], result["orders"]["n1"]["slots"]) == ("upgrade", ["pgha_n2"])
     assert "pgha_backup is NOT set up" in result["lines"][-1]
@@ -73,7 +73,7 @@ def test_an_interrupted_upgrade_goes_on_once_any_node_has_switched():
 
 @pytest.mark.parametrize("phase", ["begun", "switched"])
 def test_an_interrupted_upgrade_names_the_primary_that_resumes_pgbouncer(phase):
-    result = run_module("cluster_upgrade_check", {"nodes": nodes({**journal("primary", phase), "role": "stopped"})})
+    result = run_call("operations.upgrade.check", {"nodes": nodes({**journal("primary", phase), "role": "stopped"})})
     assert {name: one["role"] for name, one in result["orders"].items()} == {"n1": "primary"}
 
 

@@ -1,17 +1,17 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_reload_check."""
+"""``operations.reload.check``."""
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(*settings: str, **n2: Any) -> dict[str, Any]:
     postgres = {"role": "primary", "running": True, "restart_pending": list(settings)}
     n1 = {"name": "n1", "postgres": postgres, "attributes": {"pgha-data": "ready"}}
-    return run_module("cluster_reload_check", {"servers": [n1, {"name": "n2", **n2}], "command": "play/"})
+    return run_call("operations.reload.check", {"servers": [n1, {"name": "n2", **n2}], "command": "play/"})
 
 
 def test_pending_restarts_are_listed_with_the_next_command() -> None:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_backup_check."""
+"""The preconditions of the playbooks that use the backups."""
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def check(operation, primary=None, backup=True, **options):
@@ -13,7 +13,7 @@ def check(operation, primary=None, backup=True, **options):
         }
         for name, role, more in (("n1", "primary", primary), ("n2", "standby", None))
     ]
-    return run_module("cluster_backup_check", {"servers": nodes, "operation": operation, **options})
+    return run_call(f"operations.backup.check_{operation}", {"servers": nodes, **options})
 
 
 def test_a_backup_needs_an_archiving_primary():
@@ -27,10 +27,14 @@ def test_a_backup_names_the_standbys_that_record_the_names_of_the_tables():
 
 
 def test_a_standby_verifies_unless_a_node_is_named():
-    assert (check("verify")["node"], check("verify", node="n1")["node"]) == ("n2", "n1")
-    assert "n9 is not" in check("verify", node="n9")["msg"]
+    assert (check("verification")["node"], check("verification", node="n1")["node"]) == ("n2", "n1")
+    assert "n9 is not" in check("verification", node="n9")["msg"]
 
 
 def test_a_restore_needs_a_target_with_a_zone():
-    assert check("restore", restore_to="latest")["target"] == {"kind": "latest", "value": "", "timeline": 0}
-    assert "no time zone" in check("restore", restore_to="2026-01-31T11:59")["msg"]
+    assert check("restore", options={"restore_to": "latest"})["target"] == {
+        "kind": "latest",
+        "value": "",
+        "timeline": 0,
+    }
+    assert "no time zone" in check("restore", options={"restore_to": "2026-01-31T11:59"})["msg"]

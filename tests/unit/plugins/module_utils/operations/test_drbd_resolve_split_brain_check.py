@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module cluster_split_brain_check."""
+"""``operations.drbd_resolve_split_brain.check``."""
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 FLAGS = ("consistent", "up_to_date", "was_primary", "was_connected", "peer_outdated", "crashed_primary")
 
@@ -23,7 +23,7 @@ def server(name: str, current: str, role: str, connection: str) -> dict[str, Any
 
 def check(victim: str, other: str = "B0", connection: str = "StandAlone") -> dict[str, Any]:
     servers = [server("n1", "A0", "Primary", connection), server("n2", other, "Secondary", connection)]
-    return run_module("cluster_split_brain_check", {"victim": victim, "servers": servers})
+    return run_call("operations.drbd_resolve_split_brain.check", {"victim": victim, "servers": servers})
 
 
 def test_the_victim_s_loss_is_reported() -> None:
@@ -47,6 +47,6 @@ def test_where_there_is_no_split_brain_nothing_is_done() -> None:
 
 def test_a_shared_disk_cannot_diverge() -> None:
     servers = [{"name": name, "disk": {"shared": True, "seen": True}} for name in ("n1", "n2")]
-    result = run_module("cluster_split_brain_check", {"victim": "n2", "servers": servers})
+    result = run_call("operations.drbd_resolve_split_brain.check", {"victim": "n2", "servers": servers})
     assert result["failed"] is True
     assert "share one disk" in result["msg"]

@@ -8,8 +8,8 @@ from dataclasses import asdict
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import check_access
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import host_entries_in
-from ansible_collections.pgha.cluster.plugins.modules import cluster_access_check
 
 NETWORKS = ["10.0.0.0/16"]
 LAYOUT = {
@@ -28,8 +28,7 @@ def check(wanted, deployed, *, configured=True):
     found = proxy_access.access(LAYOUT, [proxy_access.rules_of(host_entries_in(wanted))], NETWORKS, [])
     proxies = {name: {"configured": configured} for name in proxy_access.TITLES}
     host = {"proxies": proxies, "hba": list(map(asdict, host_entries_in(deployed + DEFAULTS)))}
-    params = {"bypasses": list(map(str, found.bypasses)), "layout": LAYOUT, "networks": NETWORKS, "deployed": [host]}
-    return cluster_access_check.decide(params)
+    return check_access(list(map(str, found.bypasses)), LAYOUT, NETWORKS, [host])
 
 
 def test_a_cluster_that_has_it_already_gets_a_warning():

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.modules import cluster_data_check
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import verify_data
 
 SOUND, DAMAGED = {"damage": [], "unchecked": []}, {"damage": ["bad checksum"], "unchecked": []}
 SERVERS = [
@@ -14,11 +14,11 @@ SERVERS = [
 
 
 def decide(**results):
-    return cluster_data_check.decide({"servers": SERVERS, "results": results or None, "command": ""})
+    return verify_data.judge(SERVERS, results)
 
 
 def test_every_running_node_is_checked():
-    assert decide()["nodes"] == ["n1", "n2"]
+    assert verify_data.check(SERVERS)["nodes"] == ["n1", "n2"]
     assert decide(n1=SOUND, n2=SOUND)["lines"] == ["n1: no damage found.", "n2: no damage found."]
 
 

@@ -1,0 +1,60 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The report of ``status.yml``, with which every operation ends."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ..common.calls import Result, reads
+from ..common.text import status_query
+from ..model.findings import actions, problems
+from ..stacks.registry import read_observed, stack_named
+from ..status.harm import harm
+from ..status.html import as_html
+from ..status.json_report import as_json
+from ..status.report import assess
+from ..status.text import lines
+
+
+@reads
+def report(
+    observed: list[dict[str, Any]],
+    expected: dict[str, Any],
+    *,
+    found: dict[str, Any] | None = None,
+    hba_bypasses: Sequence[str] = (),
+    accept_hba_bypass: bool = False,
+    path: str = "",
+    html: str = "",
+    query: str = "",
+) -> Result:
+    """Return the status as data and as text, and as ``harm`` what is worse than the playbook has ``found`` it.
+
+    :param expected: ``pgha_config.expected``.
+    :param path: a file that receives the JSON, also in check mode.
+    :param html: one that receives the page.
+    :param query: a JMESPath expression, whose result is the ``answer``.
+    """
+    expected = {**expected, "hba_bypasses": hba_bypasses, "accept_hba_bypass": accept_hba_bypass}
+    status = assess(read_observed(observed, expected))
+    document = as_json(status)
+    if path:
+        Path(path).expanduser().write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
+    if html:
+        page = as_html(status, time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()))
+        Path(html).expanduser().write_text(page, encoding="utf-8")
+    worse = []
+    if found and any(found.values()):
+        before = stack_named(expected["stack"]).observed(found)
+        worse = harm(assess(read_observed(before, expected)), status)
+    return {
+        "report": document,
+        "lines": lines(status),
+        "harm": [*problems(worse), *(f"Next: {action}" for action in actions(worse))],
+        "answer": status_query.query(document, query) if query else "",
+    }
