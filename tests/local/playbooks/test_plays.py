@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.meta import house
+from ansible_collections.pgha.cluster.tests.support.local.unreachable import UNREACHABLE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 PLAYBOOKS = PROJECT / "playbooks"
@@ -87,7 +88,7 @@ def test_private_playbooks_are_in_their_folder_and_every_file_that_a_playbook_na
 
 def output(verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
     """Run a playbook that reaches no host and must fail; return its output."""
-    unreachable = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}
+    unreachable = {**UNREACHABLE, "pgha_target": "n1"}
     result = Playbooks(PROJECT / "inventories/lab_pacemaker", unreachable, *further).run(verb, *options)
     assert result.rc != 0
     return result.output

@@ -10,10 +10,11 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.config_files import check_config_files
+from ansible_collections.pgha.cluster.tests.support.local.unreachable import UNREACHABLE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 # Nothing listens there, so that no playbook reaches a node.
-UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}
+VARIABLES = {**UNREACHABLE, "lab_fence_password": "secret"}
 ORDINARY = """
 all:
   hosts:
@@ -31,7 +32,7 @@ EXTRA = (
 
 def played(place: Path, verb: str, *options: str, inventory: str = "", **variables: Any) -> str:
     (place / "more.yml").write_text(inventory or "all: {}")
-    playbooks = Playbooks(PROJECT / "inventories/lab_pacemaker", UNREACHABLE | variables, place / "more.yml")
+    playbooks = Playbooks(PROJECT / "inventories/lab_pacemaker", VARIABLES | variables, place / "more.yml")
     return playbooks.run(verb, *options).output
 
 

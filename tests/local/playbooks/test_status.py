@@ -4,18 +4,15 @@
 """The output options of status.yml, on a cluster whose nodes are all unreachable."""
 
 import json
-import socket
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.tests.support.local.unreachable import UNREACHABLE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import primary
-
-# Connections to this port are refused immediately.
-UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1}
 
 
 def status(directory, *options, callback="ansible.builtin.default", **variables):
@@ -65,9 +62,6 @@ def test_an_invalid_query_is_refused_before_a_node_is_contacted(tmp_path):
 def test_a_run_fails_if_the_primary_that_it_found_stays_away(tmp_path):
     found = tmp_path / "found.yml"
     found.write_text(yaml.safe_dump({"all": {"hosts": {"n1": {"__pgha_found": vars(primary("n1"))}}}}))
-    with socket.socket() as refusing:
-        refusing.bind(("127.0.0.1", 0))
-        variables = {"ansible_port": refusing.getsockname()[1], "__pgha_recovery_seconds": 3}
-        done = status(tmp_path, "-i", str(found), **variables)
+    done = status(tmp_path, "-i", str(found), __pgha_recovery_seconds=3)
     assert done.returncode == 2, done.stdout
     assert "worse than it found it:\\nno node is reachable" in done.stdout

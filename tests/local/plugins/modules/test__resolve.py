@@ -6,9 +6,10 @@
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import written
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.unreachable import UNREACHABLE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
-UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "Hush0"}
+VARIABLES = {**UNREACHABLE, "lab_fence_password": "Hush0"}
 
 
 def validate(tmp_path, text, ini=""):
@@ -16,7 +17,7 @@ def validate(tmp_path, text, ini=""):
     (tmp_path / "more.yml").write_text(text)
     (tmp_path / "more.ini").write_text(f"[all:vars]\n{ini}\n")
     further = tmp_path / "more.yml", tmp_path / "more.ini"
-    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, *further).run("validate", "-v")
+    return Playbooks(PROJECT / "inventories/lab_vote", VARIABLES, *further).run("validate", "-v")
 
 
 def test_what_cannot_be_resolved_or_parsed_is_refused_without_quoting_it(tmp_path):
@@ -90,7 +91,7 @@ def test_the_status_reads_no_unrelated_variable(tmp_path):
         "pgha_tls": {"key": "/none"},
     }
     (tmp_path / "more.yml").write_text(yaml.safe_dump({"all": {"vars": wrong}}))
-    playbooks = Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / "more.yml")
+    playbooks = Playbooks(PROJECT / "inventories/lab_vote", VARIABLES, tmp_path / "more.yml")
     assert playbooks.status()["state"] == "unknown"
     assert "Check the preconditions" in playbooks.run("failover", pgha_target="n1").output
     assert not asked.exists()
