@@ -47,9 +47,9 @@
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Wait until the standby streams from the primary
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: joined
+      pgha.cluster._node:
+        call: control.tasks.wait_for_standby
+        with: {limits: "{{ __pgha_limits }}"}
       when: inventory_hostname == pgha_config.target
 
 - name: Show the status

@@ -61,14 +61,14 @@
         public: true
 
     - name: Drop the slots that a switchover has left on a standby
-      pgha.cluster._pg_objects:
-        port: "{{ postgresql_port }}"
-        steps:
-          - name: the slots of the move
-            sql: "SELECT pg_drop_replication_slot(slot_name) {{ __pgha_left }}"
-            unless: "SELECT count(*) = 0 {{ __pgha_left }}"
-      become: true
-      become_user: postgres
+      pgha.cluster._node:
+        call: postgres.contents.objects.create
+        with:
+          instance: {port: "{{ postgresql_port }}"}
+          steps:
+            - name: the slots of the move
+              sql: "SELECT pg_drop_replication_slot(slot_name) {{ __pgha_left }}"
+              unless: "SELECT count(*) = 0 {{ __pgha_left }}"
       vars:
         __pgha_left: FROM pg_replication_slots AS s WHERE slot_name ~ '^pghamove_' AND NOT to_jsonb(s) @> jsonb_build_object('synced', true)
       when: hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].postgres.role == 'standby'

@@ -76,9 +76,7 @@
 
     # It leaves the plain standbys running.
     - name: Make the cluster manager forget its earlier terms
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: halt
+      ansible.builtin.include_tasks: tasks/halt.yml
       when: __pgha_promotion.halt
 
     - name: Take over from the source

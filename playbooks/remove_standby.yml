@@ -116,11 +116,20 @@
   vars: *without
   tasks:
     - name: Delete the node from the cluster configuration
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: forget
-      vars:
-        pgha_leaving_slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
+      pgha.cluster._node:
+        call: control.tasks.forget
+        with:
+          name: "{{ pgha_leaving }}"
+          slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
+          limits: "{{ __pgha_limits }}"
+      throttle: 1
+
+    - name: Show the next step
+      ansible.builtin.debug:
+        msg:
+          - "{{ pgha_leaving }} has left the cluster. Its data is kept on it, in {{ postgresql_data_directory }}."
+          - "Next: remove {{ pgha_leaving }} from the inventory."
+      run_once: true
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

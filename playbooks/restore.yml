@@ -180,8 +180,8 @@
 
     - name: Clone the standby
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: rebuild_standby
+        name: pgha.cluster.common_node
+        tasks_from: rebuild
       vars:
         pgha_replace_data: true
       when: hostvars['localhost']['pgha_data_plan']['actions'][inventory_hostname] == 'clone' and pgha_config.capabilities.streaming

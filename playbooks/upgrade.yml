@@ -140,9 +140,9 @@
           ansible.builtin.import_tasks: tasks/pooler_logins.yml
       always:
         - name: Resume PgBouncer
-          pgha.cluster.pooler_pause:
-            state: resumed
-            poolers: "{{ pgha_config.all_poolers }}"
+          pgha.cluster._node:
+            call: postgres.pooler.resume
+            with: {poolers: "{{ pgha_config.all_poolers }}"}
           when: __pgha_pauses
 
     - name: Collect rough statistics
@@ -220,9 +220,9 @@
             msg: "{{ __pgha_finished.lines }}"
 
         - name: Wait for the standbys
-          ansible.builtin.include_role:
-            name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-            tasks_from: joined
+          pgha.cluster._node:
+            call: control.tasks.wait_for_standby
+            with: {limits: "{{ __pgha_limits }}"}
           when: __pgha_finished.role == 'standby'
 
     - name: Back up the new version

@@ -41,7 +41,6 @@
         application_databases: "{{ pgha_config.databases }}"
         application_users: "{{ pgha_config.users }}"
         application_port: "{{ postgresql_port }}"
-        application_postgresql_version: "{{ postgresql_version }}"
       when: not __pgha_side.read_only | default(false)
 
     - name: Let PgBouncer look up passwords

@@ -26,11 +26,11 @@
       when: __pgha_is_primary | default(false)
       block:
         - name: Create the role of the move
-          pgha.cluster._pg_objects:
-            port: "{{ postgresql_port }}"
-            roles: [{name: pgha_move, password: "{{ __pgha_move_password }}", attributes: [LOGIN, SUPERUSER]}]
-          become: true
-          become_user: postgres
+          pgha.cluster._node:
+            call: postgres.contents.objects.create
+            with:
+              instance: {port: "{{ postgresql_port }}"}
+              roles: [{name: pgha_move, password: "{{ __pgha_move_password }}", attributes: [LOGIN, SUPERUSER]}]
 
         - name: Check and copy
           ansible.builtin.include_tasks: ../tasks/move.yml

@@ -20,9 +20,7 @@
     __pgha_drill_state: marked
 
 - name: Switch over
-  ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-    tasks_from: switchover
+  ansible.builtin.include_tasks: switchover.yml
   when: __pgha_drill_fault == 'switchover' and inventory_hostname in pgha_switchover.values()
 
 - name: Kill or stall PostgreSQL
@@ -63,8 +61,8 @@
 
 - name: Rebuild a former primary that does not rejoin by itself
   ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-    tasks_from: rebuild_standby
+    name: pgha.cluster.common_node
+    tasks_from: rebuild
   when: __pgha_drill_member.needs_rebuild
 
 # After a stall, for long enough to see a failover that it must not cause.

@@ -10,9 +10,7 @@
   when: pgha_restored
 
 - name: Stop PostgreSQL on all nodes, and keep it stopped
-  ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-    tasks_from: halt
+  ansible.builtin.include_tasks: halt.yml
 
 - name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:

@@ -39,9 +39,9 @@
         quiet: true
 
     - name: Pause PgBouncer
-      pgha.cluster.pooler_pause:
-        state: paused
-        poolers: "{{ pgha_config.all_poolers }}"
+      pgha.cluster._node:
+        call: postgres.pooler.pause
+        with: {poolers: "{{ pgha_config.all_poolers }}"}
       when: __pgha_pauses
 
     - name: Stop the primary and run pg_upgrade
@@ -86,9 +86,9 @@
       register: __pgha_rolled_back
 
     - name: Resume PgBouncer
-      pgha.cluster.pooler_pause:
-        state: resumed
-        poolers: "{{ pgha_config.all_poolers }}"
+      pgha.cluster._node:
+        call: postgres.pooler.resume
+        with: {poolers: "{{ pgha_config.all_poolers }}"}
       when: __pgha_pauses
 
     - name: Resume failover

@@ -13,13 +13,13 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.text.status_query import QUOTING
+from ..module_utils.inventory.check import check
 from ..module_utils.inventory.postgresql.certificates import authority, own_certificate
 from ..module_utils.inventory.postgresql.config_files import SERIALISERS, check_config_files
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
-from ..module_utils.operations import validate
 from .controller_files import read_text
 
 OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
@@ -57,7 +57,7 @@ class ControllerChecks:
         warnings = check_config_files(per_node)
         self._check_certificates((*nodes, *others))
         values = self._cluster_values(variables) | self._node_values(nodes, per_node)
-        result = validate.check(servers, values)
+        result = check(servers, values)
         for name in ("standby_of", "standby_cluster"):
             if written := normalise(name, values.get(name)).get("ca"):
                 authority(written, read_text)

@@ -50,8 +50,18 @@ def test_no_code_outside_the_adapters_compares_a_stack_s_name() -> None:
     assert not found
 
 
+def reads_from_a_task(node: ast.AST) -> bool:
+    """A function that a task calls gets plain data, and converts it itself or with a function named ``read_*``."""
+    if not isinstance(node, ast.FunctionDef):
+        return False
+    return node.name.lstrip("_").startswith("read_") or bool(
+        {"reads", "acts"} & set(map(ast.unparse, node.decorator_list))
+    )
+
+
 def test_status_and_operations_name_no_stack_and_read_no_untyped_data() -> None:
     for path, source in sources(UTILS / "status", UTILS / "operations").items():
         tree = ast.parse(source)
         assert not names_a_stack(tree), house.name_of(path)
-        assert "Any" not in {node.id for node in ast.walk(tree) if isinstance(node, ast.Name)}, house.name_of(path)
+        for rule in (node for node in tree.body if not reads_from_a_task(node)):
+            assert "Any" not in {node.id for node in ast.walk(rule) if isinstance(node, ast.Name)}, house.name_of(path)

@@ -124,7 +124,7 @@ def _sources(cluster: ClusterState, name: str, repository: str) -> Result:
     return {"primary": primary, "source": usable[0], "stanzas": usable, "warnings": warnings}
 
 
-def _target(options: dict[str, Any]) -> Target:
+def _read_target(options: dict[str, Any]) -> Target:
     to, point = (str(options.get(name, "")) for name in ("restore_to", "restore_point"))
     return restore_target(to, point, options.get("restore_timeline", 0), options.get("restore_before", ""))
 
@@ -162,7 +162,7 @@ def check_recovery(
     servers: list[dict[str, Any]], options: dict[str, Any], name: str = "", repository: str = "", node: str = ""
 ) -> Result:
     """Return the job of recover_data.yml, for its run options without their prefix."""
-    cluster, arguments = read_discovered(servers), recovery_arguments(options, _target(options))
+    cluster, arguments = read_discovered(servers), recovery_arguments(options, _read_target(options))
     node = verify_node(cluster, node) if options["recover_dump"] else recovery_node(cluster, node)
     rooms = f"--rooms={json.dumps(rooms_beside(cluster, node))}"
     return {"node": node, "arguments": [*arguments, rooms], **_sources(cluster, name, repository)}
@@ -176,7 +176,7 @@ def check_restore(
 
     :param node: the one to use if there is no primary.
     """
-    cluster, target = read_discovered(servers), _target(options)
+    cluster, target = read_discovered(servers), _read_target(options)
     order, sources = restore_order(cluster, node), _sources(cluster, name, repository)
     if order.bare:
         # New servers get every repository of the inventory.

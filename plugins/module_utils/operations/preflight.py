@@ -176,7 +176,7 @@ def findings(
         yield unsafe("vip", f"Another machine answers on the VIP {vip}; choose an unused address.")
 
 
-def _host(name: str, variables: Mapping[str, Any], *, node: bool) -> Host:
+def _read_host(name: str, variables: Mapping[str, Any], *, node: bool) -> Host:
     """Convert what preflight.yml has registered on a host."""
     gathered, probed = variables.get("__pgha_gathered") or {}, variables.get("__pgha_probes") or {}
     lost = next((result["msg"] for result in (gathered, probed) if result.get("unreachable")), "")
@@ -202,7 +202,7 @@ def report(
     hostvars: Any, names: list[str], nodes: list[str], ports: list[Port], drbd_exposed_on: Sequence[str] = ()
 ) -> Result:
     """Return the obstacles on these hosts. It does not fail, so that the playbook can print them all."""
-    hosts = [_host(name, hostvars[name], node=name in nodes) for name in names]
+    hosts = [_read_host(name, hostvars[name], node=name in nodes) for name in names]
     since = min(map(float, filter(None, (hostvars[name].get("__pgha_probed_at") for name in names))), default=0.0)
     found = list(findings(hosts, ports, (since, time.time()), drbd_exposed_on))
     obstacles = [reason for reason in found if reason.value is not Value.SAFE]

@@ -16,7 +16,7 @@ from ..stacks.registry import read_discovered
 from ..status.vitals import repair
 
 
-def _read(servers: list[dict[str, Any]], command: str = "") -> ClusterState:
+def _read_cluster(servers: list[dict[str, Any]], command: str = "") -> ClusterState:
     cluster = read_discovered(servers, ClusterConfig(command=command))
     if cluster.units or len(cluster.primaries) != 1:
         raise PghaError("The check needs exactly one running PostgreSQL primary.", next_step="run the status playbook")
@@ -27,7 +27,9 @@ def _read(servers: list[dict[str, Any]], command: str = "") -> ClusterState:
 def check(servers: list[dict[str, Any]]) -> Result:
     """Return the nodes on which PostgreSQL runs."""
     nodes = [
-        node.name for node in _read(servers).nodes if node.service.running and (node.is_primary or node.is_standby)
+        node.name
+        for node in _read_cluster(servers).nodes
+        if node.service.running and (node.is_primary or node.is_standby)
     ]
     plan = f"Every page, table and B-tree index on {', '.join(nodes)} is checked. Clients are not interrupted."
     return {"nodes": nodes, "lines": [plan]}
@@ -36,7 +38,7 @@ def check(servers: list[dict[str, Any]]) -> Result:
 @reads
 def judge(servers: list[dict[str, Any]], results: dict[str, Any], command: str = "") -> Result:
     """Fail unless ``pg_verify`` has checked every copy of the data and found it sound. Name the node to rebuild."""
-    cluster = _read(servers, command)
+    cluster = _read_cluster(servers, command)
     copies = [node.name for node in cluster.nodes if cluster.capabilities.streaming or node.is_primary]
     damage = {name: results.get(name, {}).get("damage", []) for name in copies}
     unchecked = {

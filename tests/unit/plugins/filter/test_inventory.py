@@ -8,14 +8,12 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.inventory import FilterModule, cluster_topology, how_to_call
+from ansible_collections.pgha.cluster.plugins.filter.inventory import cluster_topology, how_to_call
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import (
     discovered_of,
     observed_of,
     servers_of,
 )
-
-FILTERS = FilterModule().filters()
 
 
 def test_servers_keeps_what_the_operator_wrote() -> None:

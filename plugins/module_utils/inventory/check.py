@@ -9,9 +9,9 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.text.ip import HAS_NETADDR
 from ..common.text.redaction import without
-from ..inventory import validation
-from ..inventory.variables import canonical, canonical_server, conflicting_prefixes
 from ..model.inventory import Problem, mapping
+from . import validation
+from .variables import canonical, canonical_server, conflicting_prefixes
 
 
 def _secrets(servers: Any) -> set[str]:

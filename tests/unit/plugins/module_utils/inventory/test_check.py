@@ -3,7 +3,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.validate import check
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.check import check
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
