@@ -18,9 +18,8 @@ from ...model.cluster import ClusterState, Evidence, FenceCheck, FenceReason, No
 from ...model.codes import Code
 from ...model.config import ClusterConfig, Mode
 from ...model.findings import Finding
-from ...model.manager import Commits, ManagerState, Member, Membership
+from ...model.manager import ManagerState, Member
 from ...model.replication import Replica, ReplicationState
-from ...model.report import ManagerReport
 from ...model.service import Condition, DataDirectory, FileSystemUsage, Role, ServiceState
 from ...model.vitals import Vitals
 from ...status.report import assess
@@ -79,26 +78,8 @@ def _own_node(config: NodeConfig, state: Snapshot, member: Member) -> NodeState:
     )
 
 
-def _report_of(state: Snapshot) -> ManagerReport:
-    """Return the report that a view without one stands for."""
-    view = state.manager
-    members = tuple(
-        Member(
-            name,
-            {"online": Membership.ONLINE, "lost": Membership.LOST}.get(presence, Membership.OFFLINE),
-            connected=presence == "online",
-            commits=Commits.ALL if name in view.candidates else Commits.BEHIND,
-            streaming=name in view.candidates,
-        )
-        for name, presence in view.members.items()
-    )
-    return ManagerReport(Member(state.name), members=members, maintenance=view.paused, fencing_enabled=True)
-
-
 def _manager(state: Snapshot) -> ManagerState:
     view, report = state.manager, state.manager.report
-    if report is None and view.members:
-        report = _report_of(state)
     if report is None:
         return ManagerState(view.running, view.quorum)
     problem = report.agent.etcd.get("problem") if report.agent else ""
