@@ -24,7 +24,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Co
 from ansible_collections.pgha.cluster.plugins.module_utils.node import cli as node_cli
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import metrics
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.events import Kind
-from ansible_collections.pgha.cluster.plugins.modules import cluster_drill_report, cluster_status
 
 ROOT = Path(__file__).resolve().parents[1]
 DIRECTORY = ROOT / "docs" / "reference"
@@ -215,7 +214,7 @@ def markdown(description: str | Sequence[str]) -> str:
 
 
 def json_keys(returned: Mapping[str, Any], parent: str = "") -> Iterator[tuple[str, str, str]]:
-    """Flatten a module's documented return values into rows of path, type and description."""
+    """Flatten the documented keys of a report into rows of path, type and description."""
     for key, entry in returned.items():
         kind = entry["type"] + (f" of {entry['elements']}" if "elements" in entry else "")
         values = f" One of {_code(entry['choices'])}." if "choices" in entry else ""
@@ -224,22 +223,20 @@ def json_keys(returned: Mapping[str, Any], parent: str = "") -> Iterator[tuple[s
 
 
 def status_json() -> Iterator[str]:
-    """Describe the report that the module cluster_status returns."""
+    """Describe the report of status."""
     yield "# Status JSON"
     yield (
         "The status playbook writes this document to `pgha_status_file`, and evaluates `pgha_status_query` on it. "
         "Later releases may add keys, but do not rename or remove any."
     )
-    yield table(("Key", "Type", "Meaning"), json_keys(yaml.safe_load(cluster_status.RETURN)["report"]["contains"]))
+    yield table(("Key", "Type", "Meaning"), json_keys(_load("tools/json_keys/status.yml")))
 
 
 def drill_json() -> Iterator[str]:
     """Describe the report of a drill."""
     yield "# Drill JSON"
     yield "The [drill](../guides/drill.md) writes this document beside its HTML report."
-    yield table(
-        ("Key", "Type", "Meaning"), json_keys(yaml.safe_load(cluster_drill_report.RETURN)["report"]["contains"])
-    )
+    yield table(("Key", "Type", "Meaning"), json_keys(_load("tools/json_keys/drill.yml")))
 
 
 def finding_codes() -> Iterator[str]:

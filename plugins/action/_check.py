@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 from ansible.utils.vars import load_extra_vars
 
-from ..filter.clients import hba_bypasses
+from ..filter.configuration import hba_bypasses
 from ..module_utils.common import calls
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory.topology import discovered_of, observed_of

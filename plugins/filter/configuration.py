@@ -8,6 +8,7 @@ mistake in one of them fails just the keys that depend on it."""
 
 from __future__ import annotations
 
+import contextlib
 import contextvars
 import os
 import sys
@@ -33,17 +34,19 @@ from ..module_utils.inventory.failover.fencing_rules import fence_topology
 from ..module_utils.inventory.failover.timeout_rules import explicit_of
 from ..module_utils.inventory.network.ports import firewall, ports
 from ..module_utils.inventory.network.rules import subnets_of
-from ..module_utils.inventory.postgresql.certificates import authority
+from ..module_utils.inventory.postgresql.certificates import alternative_names, authority, own_certificate
+from ..module_utils.inventory.proxy import access
 from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..module_utils.inventory.service.rules import export_primitives
 from ..module_utils.inventory.site import layout as site_layout
-from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of
+from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of, topology
+from ..module_utils.inventory.variables import canonical, canonical_server
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
+from ..module_utils.postgres.config.hba_file import entries
 from ..module_utils.stacks.registry import stack_named
 from ..plugin_utils.controller_files import read_text
 from ..plugin_utils.filter_errors import filter_errors
-from . import clients, inventory
 
 PLAYBOOKS = Path(__file__).parents[2] / "playbooks"
 _RESOLVING: contextvars.ContextVar[frozenset[str]] = contextvars.ContextVar("resolving", default=frozenset())
@@ -108,7 +111,7 @@ class Resolver:
     def topology(self) -> dict[str, Any]:
         """Return the nodes, peers, addresses and fence devices."""
         ids = known_ids(self._hostvars, self._group("database"), self["stack"])
-        return inventory.cluster_topology(self["servers"], self["networks"], self["virtual_addresses"], ids)
+        return cluster_topology(self["servers"], self["networks"], self["virtual_addresses"], ids)
 
     def capabilities(self) -> dict[str, bool | str]:
         """Return what the stack can do."""
@@ -186,7 +189,7 @@ class Resolver:
 
     def proxies(self) -> dict[str, Any]:
         """Return which proxies run where."""
-        return clients.proxies(self["topology"], self._first_node())
+        return proxies(self["topology"], self._first_node())
 
     def local_proxies(self) -> list[str]:
         """Return the proxies of this host."""
@@ -195,7 +198,7 @@ class Resolver:
 
     def proxy_access(self) -> dict[str, list[str]]:
         """Return who may use the proxies."""
-        return clients.proxy_access(self["proxies"], self._hostvars, self["topology"], self._host)
+        return proxy_access(self["proxies"], self._hostvars, self["topology"], self._host)
 
     def all_poolers(self) -> list[dict[str, Any]]:
         """Return the logins of the user's PgBouncers and ours, once the secrets file has been read."""
@@ -205,20 +208,20 @@ class Resolver:
     def server_names(self) -> list[str]:
         """Return the names in this node's certificate."""
         through_haproxy = self["proxies"]["certificate_names"] if self["proxies"]["haproxy"] else []
-        own = clients.tls_names(self._hostvars[self._host])
+        own = tls_names(self._hostvars[self._host])
         return sorted({*self["topology"]["certificate_names"][self._host], *through_haproxy, *own})
 
     def proxy_names(self) -> list[str]:
         """Return the names in a proxy's certificate."""
-        return sorted({"DNS:localhost", *self["proxies"]["certificate_names"], *clients.tls_names(self._first_node())})
+        return sorted({"DNS:localhost", *self["proxies"]["certificate_names"], *tls_names(self._first_node())})
 
     def own_tls(self) -> dict[str, str]:
         """Return the user's certificate for this host."""
-        return clients.own_tls(self["tls"])
+        return own_tls(self["tls"])
 
     def authorities(self) -> str:
         """Return the authorities of the user's certificates."""
-        return clients.authorities(self._hostvars, [host["name"] for host in self["topology"]["hosts"]])
+        return authorities(self._hostvars, [host["name"] for host in self["topology"]["hosts"]])
 
     def health_sources(self) -> list[str]:
         """Return who may use the health endpoints."""
@@ -273,9 +276,7 @@ class Resolver:
             "fenced": topology["database"] if self["watchdog"] else with_device,
             "accept_split_brain": self["accept_split_brain"],
             "etcd": bool(self["etcd"]),
-            "command": inventory.how_to_call(
-                playbooks, program, sources, self["playbook_options"], os.environ.get("PWD")
-            ),
+            "command": how_to_call(playbooks, program, sources, self["playbook_options"], os.environ.get("PWD")),
         }
 
 
@@ -361,6 +362,88 @@ def timeouts(
         seconds = tolerance_of(tolerance)
     profile = stack_named(stack).inventory_rules.timeouts
     return asdict(derive(seconds, explicit, profile=profile, ping_targets=int(ping_targets)))
+
+
+def cluster_topology(
+    listed: list[dict[str, Any]],
+    networks: dict[str, str],
+    virtual_addresses: dict[str, str],
+    known: dict[str, int] | None = None,
+) -> dict[str, Any]:
+    """Return nodes, peers, addresses and fence devices of a cluster."""
+    with filter_errors():
+        return topology(
+            [canonical_server(server) for server in listed],
+            canonical("networks", networks),
+            canonical("virtual_addresses", virtual_addresses),
+            known,
+        )
+
+
+def _shorter(path: str, start: str) -> str:
+    relative = os.path.relpath(path, start)
+    return min(relative, path, key=len)
+
+
+def how_to_call(
+    directory: str, program: str, sources: Sequence[str], options: str = "", start: str | None = None
+) -> str:
+    """Return the command with which the operator runs a playbook of that directory, up to the playbook's name."""
+    start = str(Path.cwd()) if start is None else start
+    inventories = " ".join(f"-i {_shorter(source, start)}" for source in sources)
+    installed = (Path(directory).parent / "MANIFEST.json").exists()
+    prefix = "pgha.cluster." if installed else f"{_shorter(directory, start)}/"
+    return " ".join(word for word in (_shorter(program, start), inventories, options.strip(), prefix) if word)
+
+
+def _values(variables: Mapping[str, Any], *names: str) -> dict[str, Any]:
+    """Return the canonical values of variables; one that is undefined has its default."""
+    return {name: canonical(name, variables.get(f"pgha_{name}")) for name in names}
+
+
+def proxies(topology: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return which proxies run where."""
+    values = _values(variables, *proxy_layout.PROXIES, "proxy_vip", "virtual_addresses", "networks")
+    return proxy_layout.layout(topology, values, int(variables.get("postgresql_port") or 5432))
+
+
+def proxy_access(
+    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any], host: str = ""
+) -> dict[str, list[str]]:
+    """Return who may use the proxies, and the rules of ``postgresql_hba`` that they cannot enforce."""
+    nodes = [hostvars[name] for name in topology["database"]]
+    with filter_errors():
+        rules = [access.rules_of(entries(node.get("postgresql_hba"))) for node in nodes]
+    # The proxies may admit other networks than the nodes do.
+    proxy = hostvars[host if host in layout["hosts"] else next(iter(layout["hosts"]), topology["database"][0])]
+    networks = _values(proxy, "client_networks")["client_networks"]
+    found = access.access(layout, rules, networks, topology["all_addresses"])
+    return {**vars(found), "networks": networks, "bypasses": list(dict.fromkeys(map(str, found.bypasses)))}
+
+
+def hba_bypasses(hostvars: Mapping[str, Any], topology: Mapping[str, Any]) -> list[str]:
+    """Return those rules for the status, which has to work whatever is wrong with these variables."""
+    with contextlib.suppress(Exception):
+        layout = proxies(topology, hostvars[topology["database"][0]])
+        return proxy_access(layout, hostvars, topology)["bypasses"] if layout["hosts"] else []
+    return []
+
+
+def own_tls(written: Any) -> dict[str, str]:
+    """Return the user's certificate, key and authority as PEM text."""
+    with filter_errors():
+        return own_certificate(written, read_text)
+
+
+def tls_names(variables: Mapping[str, Any]) -> list[str]:
+    """Return the further names that the inventory wants in a host's certificate."""
+    with filter_errors():
+        return alternative_names(variables.get("postgresql_tls_names"))
+
+
+def authorities(hostvars: Mapping[str, Any], names: Sequence[str]) -> str:
+    """Return the authorities of the hosts' own certificates, each once."""
+    return "".join(dict.fromkeys(own_tls(hostvars[name].get("pgha_tls")).get("ca", "") for name in names))
 
 
 class FilterModule:

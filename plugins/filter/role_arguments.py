@@ -11,6 +11,7 @@ from typing import Any
 from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
 from ..module_utils.fencing.device import devices_of, primitive
+from ..module_utils.inventory.backup.layout import backup_layout
 from ..module_utils.inventory.postgresql.layout_rules import layout_problems
 from ..module_utils.inventory.postgresql.process_limits import limit_lines
 from ..module_utils.model.config import Mode
@@ -18,6 +19,8 @@ from ..module_utils.patroni.settings import dynamic
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
 from ..module_utils.postgres.config.packages import for_version
+from ..module_utils.proxy import pgbouncer
+from ..module_utils.proxy.pgpool import pool_passwd
 from ..module_utils.vrrp import plan
 from ..plugin_utils.filter_errors import filter_errors
 
@@ -87,6 +90,11 @@ def problems_of_layout(version: Any, data: Any, wal: Any, roles: Iterable[Any]) 
     return list(layout_problems(str(version), str(data), str(wal or ""), list(map(str, roles))))
 
 
+def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return PgBouncer's settings for the installed versions, and a warning."""
+    return vars(pgbouncer.pooling(installed, settings))
+
+
 class FilterModule:
     """The filters of this file."""
 
@@ -98,6 +106,7 @@ class FilterModule:
             "_layout_problems": problems_of_layout,
             "_limit_lines": as_filter(limit_lines),
             "_user_maps": as_filter(user_maps),
+            "backup_layout": backup_layout,
             "corosync_sections": as_filter(sections),
             "endpoint": endpoint,
             "fence_primitives": fence_primitives,
@@ -105,6 +114,8 @@ class FilterModule:
             "interface_of": as_filter(plan.interface_of),
             "patroni_settings": patroni_settings,
             "pgpass": as_filter(conf_file.render_pgpass),
+            "pool_passwd": pool_passwd,
+            "pooling": pooling,
             "postgresql_conf": as_filter(conf_file.render_settings),
             "session_options": session_options,
             "vrrp_instances": vrrp_instances,

@@ -73,7 +73,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 figures:
-  description: The input of M(pgha.cluster.cluster_drill_report).
+  description: The input of the drill's report.
   returned: with V(measured) and V(stopped)
   type: dict
 violations:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judges a drill, and assembles its JSON report. The keys are public; the module cluster_drill_report documents them.
+"""Judges a drill, and assembles its JSON report. The keys are public; tools/json_keys/drill.yml documents them.
 
 Pure. This module util is private to the collection.
 """

@@ -4,7 +4,7 @@
 import base64
 import subprocess
 
-from ansible_collections.pgha.cluster.plugins.filter import clients
+from ansible_collections.pgha.cluster.plugins.filter import configuration
 from ansible_collections.pgha.cluster.plugins.module_utils.proxy.pgpool import pool_passwd
 from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
 
@@ -13,7 +13,7 @@ def test_an_authority_that_hosts_share_is_listed_once():
     root = issue("Root")
     server = issue("db", root, ("192.0.2.1",))
     own = {"pgha_tls": {"certificate": server.pem, "key": server.key_pem(), "ca": root.pem}}
-    assert clients.authorities({"n1": own, "n2": own, "v1": {}}, ["n1", "n2", "v1"]) == root.pem
+    assert configuration.authorities({"n1": own, "n2": own, "v1": {}}, ["n1", "n2", "v1"]) == root.pem
 
 
 def test_openssl_decrypts_a_password_of_pgpool():

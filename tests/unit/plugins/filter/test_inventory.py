@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.inventory import cluster_topology, how_to_call
+from ansible_collections.pgha.cluster.plugins.filter.configuration import cluster_topology, how_to_call
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import (
     discovered_of,
     observed_of,

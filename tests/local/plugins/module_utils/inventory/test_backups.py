@@ -6,7 +6,7 @@ import shutil
 import subprocess
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.inventory import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.role_arguments import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import layout as backup_layout
