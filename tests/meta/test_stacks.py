@@ -22,7 +22,7 @@ SHARED = [role for role in house.ROLES if role.startswith("common_")]
 
 
 def test_the_contract_names_exactly_those() -> None:
-    contract = (house.ROOT / "docs/stack-operations.md").read_text(encoding="utf-8").partition("## Operations")[2]
+    contract = (house.ROOT / "docs/stack-operations.md").read_text(encoding="utf-8").partition("## Entry points")[2]
     assert set(re.findall(r"(?m)^\| `(\w+)` \|", contract)) == VERBS
 
 

@@ -11,7 +11,7 @@ __common_node_programs:
   /usr/local/sbin/pgha-rejoin: node.rejoin.run
 # The user that the cluster manager runs its own hooks as.
 __common_node_hook_user: "{{ {'agent': 'pgha-agent', 'pacemaker': 'hacluster', 'patroni': 'nobody'}[__common_node_stack.manager] }}"
-# The same arguments as in the stacks' clone.yml. The passwords come from the password file of postgres.
+# How a rebuild and the automatic rejoin copy the primary's data. The passwords come from the password file of postgres.
 __common_node_standby:
   data_directory: "{{ postgresql_data_directory }}"
   bin_directory: "{{ postgresql_bin_directory }}"

@@ -1,8 +1,0 @@
----
-# SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on the target, after the preconditions. Its control data and the primary's timeline history decide whether it is cloned.
-- name: Load the PostgreSQL variables
-  ansible.builtin.import_tasks: postgresql_vars.yml
-
-- name: Rewind or clone the node
-  ansible.builtin.import_tasks: clone.yml
