@@ -17,7 +17,7 @@ removed_features:
   - >-
     Internal playbooks, modules and filters may now change in any release, and those that the collection does not call are gone. Use the
     playbook ``validate`` for ``refuse``, ``status`` for ``discover``, and ``deploy`` for ``converge`` and ``set_up_clients``; ``confirm`` has
-    no replacement. Use the module ``crm_force_promote`` for ``crm_claim``, and ``drbd_force_promote`` for ``drbd_claim``. Status does the
+    no replacement. Use the playbook ``failover`` for the modules ``crm_claim`` and ``drbd_claim``. Status does the
     check of ``pgsql_agent_check``. The filters ``agent_timing``, ``authorities``, ``capabilities``, ``health_sources``, ``how_to_call``,
     ``node_ids``, ``own_tls``, ``poolers``, ``proxies``, ``proxy_access``, ``servers``, ``tls_names`` and ``topology`` are gone; read
     ``pgha_config``.

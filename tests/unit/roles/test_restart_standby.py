@@ -3,20 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A standby that is taken out of service for a restart is put back, even if a step in between fails."""
 
-import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
-OUT_AND_BACK = {"stack_pacemaker": ("'state': 'standby'", "'state': 'online'"), "common_agent": ("'pause'", "'resume'")}
 
-
-@pytest.mark.parametrize("role", OUT_AND_BACK)
-def test_the_node_returns_to_service_after_any_failure(role: str) -> None:
-    out, back = OUT_AND_BACK[role]
-    path = PROJECT / f"roles/{role}/tasks/restart_standby.yml"
-    tasks = yaml.safe_load(path.read_text(encoding="utf-8"))
-    guarded = [task for task in tasks if out in str(task.get("block"))]
-    assert [back in str(task.get("always")) for task in guarded] == [True]
+def test_the_node_returns_to_service_after_any_failure() -> None:
+    tasks = yaml.safe_load((PROJECT / "playbooks/tasks/restart_standby.yml").read_text(encoding="utf-8"))
+    guarded = [task for task in tasks if "stop_standby" in str(task.get("block"))]
+    assert ["start_standby" in str(task.get("always")) for task in guarded] == [True]
 
 
 def test_corosync_is_checked_before_its_configuration_is_written() -> None:
