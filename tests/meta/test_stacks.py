@@ -62,7 +62,7 @@ def test_every_included_file_exists(role: str) -> None:
     wanted = [f"{name}/tasks/{entry}.yml" for name, entry in _included_roles(tasks) if "{{" not in entry]
     for task in tasks:
         included = str(task.get("ansible.builtin.include_tasks", ""))
-        wanted += [f"{role}/tasks/{file}" for file in re.findall(r"\w+\.yml", included)]
+        wanted += [f"{role}/tasks/{file}" for file in re.findall(r"[\w./]+\.yml", included)]
     assert wanted or role in ("common_node", "common_site")
     assert not [file for file in wanted if not (house.ROOT / "roles" / file).exists()]
 

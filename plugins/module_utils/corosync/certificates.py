@@ -19,9 +19,10 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.calls import Result, acts
 from ..common.errors import PghaError
 from ..common.files import file_lock
-from ..common.runner import Completed, Runner, output_of
+from ..common.runner import Completed, Runner, output_of, run
 
 # The names that corosync-qnetd and corosync-qdevice look for.
 _CA = "QNet CA"
@@ -151,3 +152,58 @@ class NssDatabase:
                     next_step=f"inspect {self._directory} on the witness",
                 )
             return base64.b64encode(signed.read_bytes()).decode()
+
+
+@acts
+def enrol(
+    *,
+    ca: str,
+    cluster_name: str,
+    certificate: str = "",
+    database: str = "/etc/corosync/qdevice/net/nssdb",
+    check_mode: bool,
+) -> Result:
+    """On a node: check that it has a valid certificate from this CA. If not, return a ``request`` for :func:`sign`.
+
+    Called again with the signed certificate, it replaces the NSS database. The key never leaves the node.
+    """
+    if not pem_body(ca) and not check_mode:
+        raise PghaError("The witness returned no CA certificate.", next_step="deploy the witness first")
+    store = NssDatabase(run, database)
+    reason = renewal_reason(store.membership(), ca, cluster_name)
+    result: Result = {"changed": bool(reason), "reason": reason, "request": ""}
+    result["diff"] = {
+        "before": f"{reason}\n" if reason else "",
+        "after": f"a certificate for the cluster {cluster_name}, signed by the witness\n" if reason else "",
+    }
+    if not reason or check_mode:
+        return result
+    if not certificate:
+        result["request"] = store.request(ca, cluster_name)
+        return result
+    store.accept(certificate)
+    still = renewal_reason(store.membership(), ca, cluster_name)
+    if still:
+        raise PghaError(
+            f"The node imported a certificate from the witness, but {still}.",
+            next_step="inspect both databases with `certutil -L -d`, then run again",
+        )
+    return result
+
+
+@acts
+def sign(
+    *, cluster_name: str, request: str = "", database: str = "/etc/corosync/qnetd/nssdb", check_mode: bool
+) -> Result:
+    """On the witness: return its ``ca``, and the ``certificate`` for a request. Without one, nothing changes."""
+    store = NssDatabase(run, database)
+    ca = store.ca()
+    if not ca and not check_mode:
+        raise PghaError(
+            "The witness has no certificate authority.",
+            expected=f"an NSS database in {database}",
+            next_step="deploy the witness before the database nodes",
+        )
+    signed = store.sign(request, cluster_name) if request and not check_mode else ""
+    after = f"a certificate for the cluster {cluster_name}\n" if request else ""
+    return {"changed": bool(request), "ca": ca, "certificate": signed, "diff": {"before": "", "after": after}}

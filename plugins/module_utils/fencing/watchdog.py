@@ -13,11 +13,11 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ..common.calls import Result, reads
-from ..common.runner import Runner
+from ..common.runner import Runner, run
 from ..common.system.systemd import newer_than, read_unit
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from .properties import effective, milliseconds
@@ -80,6 +80,12 @@ def safe_wait(nodes: Sequence[Watchdog], present: int) -> int:
     if all(node.device and node.current for node in nodes):
         return wanted
     return max(wanted, present) if present else 0
+
+
+@reads
+def report() -> Result:
+    """Return the state of sbd as ``watchdog``, for :func:`decide_wait`. A node without sbd is no failure."""
+    return {"watchdog": asdict(read(run, CONFIG))}
 
 
 @reads

@@ -20,10 +20,12 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
+from ..common.calls import Result, acts
 from ..common.errors import PghaError
 from ..common.settings_file import load_settings
 from ..common.tls import client_context
 from ..etcd.gateway import Gateway as EtcdGateway
+from .settings import merged
 
 CONFIG = Path("/etc/pgha/patroni.json")
 VERIFIED = Path("/var/lib/pgha/patroni/verified")
@@ -149,3 +151,17 @@ class Gateway:
                 return any(line.startswith(b"Mode: ") for line in connection.makefile("rb"))
         except OSError:
             return False
+
+
+@acts
+def configure(*, settings: dict[str, Any], check_mode: bool) -> Result:
+    """Set keys of the dynamic configuration of all members. Other keys stay, and so do further entries of a list."""
+    gateway = Gateway.load()
+    before = gateway.configuration()
+    after = merged(before, settings)
+    if after != before and not check_mode:
+        gateway.configuration({key: after[key] for key in settings})
+    old, new = (
+        json.dumps({key: one.get(key) for key in settings}, indent=2, sort_keys=True) for one in (before, after)
+    )
+    return {"changed": after != before, "diff": {"before": f"{old}\n", "after": f"{new}\n"}}

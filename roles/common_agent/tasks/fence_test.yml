@@ -44,10 +44,12 @@
   when: not ansible_check_mode
 
 - name: Record the tested fence device
-  pgha.cluster.agent_note:
-    name: "{{ pgha_config.fence_test }}"
-    attributes:
-      pgha-fence-tested: "{{ __common_agent_tested.fencing[pgha_config.fence_test].fingerprint }}"
+  pgha.cluster._node:
+    call: agent.control.notes.record
+    with:
+      name: "{{ pgha_config.fence_test }}"
+      attributes:
+        pgha-fence-tested: "{{ __common_agent_tested.fencing[pgha_config.fence_test].fingerprint }}"
   when: __common_agent_tested.fencing[pgha_config.fence_test].fingerprint | length > 0
 
 - name: Show the result of the fence test

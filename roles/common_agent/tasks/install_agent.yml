@@ -58,9 +58,9 @@
 
 # pgha-agent writes primary_conninfo only when it starts a standby.
 - name: Apply the replication timeouts to the running standby
-  pgha.cluster.pg_conninfo:
-    data_directory: "{{ postgresql_data_directory }}"
-    port: "{{ postgresql_port }}"
-    owner: postgres
-    options: "{{ __common_agent_timeouts.conninfo }}"
+  pgha.cluster._node:
+    call: postgres.provision.set_standby_timeouts
+    with:
+      instance: {data_directory: "{{ postgresql_data_directory }}", port: "{{ postgresql_port }}"}
+      options: "{{ __common_agent_timeouts.conninfo }}"
   when: __common_agent_action == 'keep' and __common_agent_discovered.postgres.role | default('') == 'standby'

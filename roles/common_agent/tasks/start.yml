@@ -22,10 +22,12 @@
 
 # The fencing check compares it with the identity that the BMC reports, even while the node is down.
 - name: Record the hardware identity
-  pgha.cluster.agent_note:
-    name: "{{ __common_agent_server }}"
-    attributes:
-      pgha-hardware: "{{ __common_agent_hardware }}"
+  pgha.cluster._node:
+    call: agent.control.notes.record
+    with:
+      name: "{{ __common_agent_server }}"
+      attributes:
+        pgha-hardware: "{{ __common_agent_hardware }}"
   vars:
     __common_agent_hardware: >-
       {{ hostvars[__common_agent_server]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.hardware | default('') }}

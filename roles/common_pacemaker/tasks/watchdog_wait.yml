@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Sets `common_pacemaker_watchdog_wait.seconds`, the value of stonith-watchdog-timeout, before the CIB is written. Runs on all database nodes.
 - name: Read the state of sbd
-  pgha.cluster.watchdog_info:
+  pgha.cluster._node:
+    call: fencing.watchdog.report
   register: __common_pacemaker_sbd
 
 - name: Decide whether Pacemaker can rely on the watchdogs

@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Before any file is written: a node that reboots would read a configuration that the others have not applied.
 - name: Check that the running cluster can apply the configuration
-  pgha.cluster.corosync_apply:
-    content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
+  pgha.cluster._node:
+    call: pacemaker.corosync_config.apply
+    with:
+      content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
   check_mode: true
   changed_when: false
   when: __corosync_packages is not subset(host_added | default([]))

@@ -20,5 +20,6 @@
     - host_installed is not defined or __corosync_qdevice_packages | intersect(host_installed.split()) | length > 0
 
 - name: Move the state of the package's default cluster aside
-  pgha.cluster.corosync_leftover:
+  pgha.cluster._node:
+    call: corosync.leftover.move_aside
   register: __corosync_left

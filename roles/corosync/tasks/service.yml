@@ -12,11 +12,13 @@
 
     # Every node has the new file by now, as a reload affects all of them at once. Only one node restarts at a time.
     - name: Apply the changed configuration
-      pgha.cluster.corosync_apply:
-        content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
-        qdevice_files: "{{ __corosync_qdevice_files if __corosync_has_qdevice | bool else [] }}"
-        complete: "{{ inventory_hostname in __corosync_last }}"
-        wait: "{{ corosync_wait }}"
+      pgha.cluster._node:
+        call: pacemaker.corosync_config.apply
+        with:
+          content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
+          qdevice_files: "{{ __corosync_qdevice_files if __corosync_has_qdevice | bool else [] }}"
+          complete: "{{ inventory_hostname in __corosync_last }}"
+          wait: "{{ corosync_wait }}"
       vars:
         # Not corosync.conf: if corosync-qdevice restarts while a node joins, Corosync cannot complete the membership until
         # sync_timeout expires, and no failover can start before that.

@@ -10,11 +10,13 @@
         enabled: false
 
     - name: Prepare the backing device
-      pgha.cluster.drbd_device:
-        resource: "{{ drbd_resource }}"
-        device: "{{ (__drbd_mine | first).disk }}"
-        cluster: "{{ drbd_cluster }}"
-        overwrite_signature: "{{ drbd_overwrite_signature }}"
+      pgha.cluster._node:
+        call: storage.drbd.backing.prepare
+        with:
+          resource: "{{ drbd_resource }}"
+          device: "{{ (__drbd_mine | first).disk }}"
+          cluster: "{{ drbd_cluster }}"
+          overwrite_signature: "{{ drbd_overwrite_signature }}"
       register: __drbd_prepared
       when: not (ansible_check_mode and __drbd_file is changed)
 

@@ -1,28 +1,32 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check which members have data
-  pgha.cluster._etcd_member:
-    step: inspect
-    member: "{{ __etcd_member }}"
+  pgha.cluster._node:
+    call: etcd.steps.inspect
+    with:
+      member: "{{ __etcd_member }}"
   register: __etcd_inspected
 
 - name: Run those members, and restart them one at a time
-  pgha.cluster._etcd_member:
-    step: run
-    member: "{{ __etcd_member }}"
-    found: "{{ __etcd_found }}"
-    replace: "{{ etcd_replace_member }}"
-    files: ["{{ __etcd_directory }}/ca.crt", "{{ __etcd_directory }}/member.crt", "{{ __etcd_unit }}"]
+  pgha.cluster._node:
+    call: etcd.steps.start
+    with:
+      member: "{{ __etcd_member }}"
+      found: "{{ __etcd_found }}"
+      replace: "{{ etcd_replace_member }}"
+      files: ["{{ __etcd_directory }}/ca.crt", "{{ __etcd_directory }}/member.crt", "{{ __etcd_unit }}"]
   throttle: 1
 
 - name: Form the cluster, or replace a lost member
-  pgha.cluster._etcd_member:
-    step: join
-    member: "{{ __etcd_member }}"
-    found: "{{ __etcd_found }}"
-    replace: "{{ etcd_replace_member }}"
+  pgha.cluster._node:
+    call: etcd.steps.join
+    with:
+      member: "{{ __etcd_member }}"
+      found: "{{ __etcd_found }}"
+      replace: "{{ etcd_replace_member }}"
 
 - name: Wait until the member has a quorum
-  pgha.cluster._etcd_member:
-    step: wait
-    member: "{{ __etcd_member }}"
+  pgha.cluster._node:
+    call: etcd.steps.wait
+    with:
+      member: "{{ __etcd_member }}"

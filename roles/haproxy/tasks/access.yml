@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Applies who may connect, to an HAProxy that is deployed. That is part of its only configuration file.
 - name: Look for HAProxy
-  pgha.cluster.proxy_info:
+  pgha.cluster._node:
+    call: proxy.deployed.read
   register: __haproxy_deployed
 
 - name: Apply who may connect to HAProxy

@@ -19,7 +19,8 @@
   when: common_proxy_installed
   block:
     - name: Read the version and the pool mode of PgBouncer
-      pgha.cluster.proxy_info:
+      pgha.cluster._node:
+        call: proxy.deployed.read
       register: __pgbouncer_found
 
     - name: Warn about prepared statements

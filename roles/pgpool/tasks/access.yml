@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Applies only who may connect, to a Pgpool-II that is deployed.
 - name: Look for Pgpool-II
-  pgha.cluster.proxy_info:
+  pgha.cluster._node:
+    call: proxy.deployed.read
   register: __pgpool_deployed
 
 - name: Apply who may connect to Pgpool-II

@@ -19,7 +19,8 @@
   when: common_proxy_installed
   block:
     - name: Read the version of Pgpool-II
-      pgha.cluster.proxy_info:
+      pgha.cluster._node:
+        call: proxy.deployed.read
       register: __pgpool_found
 
     # pcp.conf is empty, so no user can detach or promote a node.

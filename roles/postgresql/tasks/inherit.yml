@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Entry point, for all nodes at once: gives each the inherited settings that one of them has.
 - name: Read the node's memory, cores and disk size
-  pgha.cluster.capacity_info:
-    storage: "{{ postgresql_sizing.storage | default('', true) or postgresql_wal_directory or postgresql_data_directory }}"
-    settings_file: "{{ __postgresql_sizing_file }}"
-    adopted: "{{ postgresql_sizing.adopted | default('') == inventory_hostname }}"
+  pgha.cluster._node:
+    call: postgres.provision.read_capacity
+    with:
+      storage: "{{ postgresql_sizing.storage | default('', true) or postgresql_wal_directory or postgresql_data_directory }}"
+      settings_file: "{{ __postgresql_sizing_file }}"
+      adopted: "{{ postgresql_sizing.adopted | default('') == inventory_hostname }}"
   register: __postgresql_capacity
 
 - name: Give every node the settings that are inherited from an earlier server

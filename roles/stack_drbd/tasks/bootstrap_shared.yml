@@ -8,14 +8,18 @@
   register: __stack_drbd_shared_disk
 
 - name: Check that both nodes see the same disk
-  pgha.cluster.shared_disk_check:
-    servers: "{{ __stack_drbd_disks }}"
+  pgha.cluster._check:
+    call: storage.shared_disk.backing.compare
+    with:
+      disks: "{{ __stack_drbd_disks }}"
 
 - name: Create the file system, unless it exists
-  pgha.cluster.shared_disk:
-    device: "{{ pgha_config.disk }}"
-    cluster: "{{ pgha_config.cluster_name }}"
-    overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
+  pgha.cluster._node:
+    call: storage.shared_disk.backing.prepare
+    with:
+      device: "{{ pgha_config.disk }}"
+      cluster: "{{ pgha_config.cluster_name }}"
+      overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
   when: inventory_hostname == pgha_config.primary
 
 - name: Verify the disk and create the initial data
@@ -41,9 +45,11 @@
       register: __stack_drbd_shared_disk
 
     - name: Check that the peer sees the mount
-      pgha.cluster.shared_disk_check:
-        servers: "{{ __stack_drbd_disks }}"
-        holder: "{{ pgha_config.primary }}"
+      pgha.cluster._check:
+        call: storage.shared_disk.backing.compare
+        with:
+          disks: "{{ __stack_drbd_disks }}"
+          holder: "{{ pgha_config.primary }}"
 
     - name: Create the initial data
       ansible.builtin.include_tasks: "{{ 'init_unit_data.yml' if __stack_drbd_unit | bool else 'init_postgresql_data.yml' }}"

@@ -30,11 +30,13 @@
   when: not (__stack_drbd_shared | bool or stack_drbd_discovered.disk.configured)
 
 - name: Check that DRBD can use the disk
-  pgha.cluster.drbd_device:
-    resource: "{{ __stack_drbd_resource }}"
-    device: "{{ pgha_config.disk }}"
-    cluster: "{{ __stack_drbd_new_cluster }}"
-    overwrite_signature: "{{ drbd_overwrite_signature | default('') }}"
+  pgha.cluster._node:
+    call: storage.drbd.backing.prepare
+    with:
+      resource: "{{ __stack_drbd_resource }}"
+      device: "{{ pgha_config.disk }}"
+      cluster: "{{ __stack_drbd_new_cluster }}"
+      overwrite_signature: "{{ drbd_overwrite_signature | default('') }}"
   check_mode: true
   changed_when: false
   diff: false
@@ -45,10 +47,12 @@
     - not stack_drbd_discovered.disk.configured
 
 - name: Check that the shared disk holds no other data
-  pgha.cluster.shared_disk:
-    device: "{{ pgha_config.disk }}"
-    cluster: "{{ pgha_config.cluster_name }}"
-    overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
+  pgha.cluster._node:
+    call: storage.shared_disk.backing.prepare
+    with:
+      device: "{{ pgha_config.disk }}"
+      cluster: "{{ pgha_config.cluster_name }}"
+      overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
   check_mode: true
   changed_when: false
   diff: false

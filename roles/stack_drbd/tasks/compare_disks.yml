@@ -3,10 +3,12 @@
 # Runs on both nodes, with the disk facts of `deploy`, before either disk is attached: an attached backing device cannot be changed,
 # and on a new cluster there is no Pacemaker yet to detach it.
 - name: Compare the disks
-  pgha.cluster.drbd_check:
-    primary: "{{ pgha_config.primary }}"
-    has_data: "{{ not pgha_data_plan.first }}"
-    servers: "{{ __stack_drbd_disks }}"
+  pgha.cluster._check:
+    call: storage.drbd.backing.compare
+    with:
+      primary: "{{ pgha_config.primary }}"
+      has_data: "{{ not pgha_data_plan.first }}"
+      disks: "{{ __stack_drbd_disks }}"
   register: __stack_drbd_compared
   run_once: true
 

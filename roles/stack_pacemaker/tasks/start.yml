@@ -37,8 +37,10 @@
   when: __stack_pacemaker_promoted_here
 
 - name: Begin the first term, on a new cluster or one of an earlier release
-  pgha.cluster._pgsql_record:
-    state: "{{ 'primary' if __stack_pacemaker_first_primary else 'taken_over' }}"
+  pgha.cluster._node:
+    call: migrations.first_term.begin
+    with:
+      new: "{{ __stack_pacemaker_first_primary }}"
   when: __stack_pacemaker_first_primary or __stack_pacemaker_promoted_here
 
 - name: Configure the cluster
@@ -68,8 +70,8 @@
 
 # Only now, when no action of the former resource agent can still be running.
 - name: Remove the helpers of the former resource agent
-  pgha.cluster._pgsql_record:
-    state: cleaned
+  pgha.cluster._node:
+    call: migrations.first_term.remove_former_helpers
   when: not pgha_data_plan.first
 
 - name: Disable sbd if watchdog fencing is turned off

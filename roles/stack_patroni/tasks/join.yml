@@ -22,5 +22,7 @@
         tasks_from: users.yml
 
     - name: Set Patroni's dynamic configuration
-      pgha.cluster.patroni_config:
-        settings: "{{ __stack_patroni_settings }}"
+      pgha.cluster._node:
+        call: patroni.gateway.configure
+        with:
+          settings: "{{ __stack_patroni_settings }}"

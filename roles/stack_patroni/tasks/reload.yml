@@ -15,8 +15,10 @@
     postgresql_replication_queries: true
 
 - name: Set Patroni's dynamic configuration
-  pgha.cluster.patroni_config:
-    settings: "{{ __stack_patroni_settings }}"
+  pgha.cluster._node:
+    call: patroni.gateway.configure
+    with:
+      settings: "{{ __stack_patroni_settings }}"
   when: stack_patroni_discovered.postgres.role == 'primary'
 
 - name: Wait until Patroni has written the settings that it controls

@@ -21,10 +21,12 @@
   when: __stack_patroni_action == 'initialise'
 
 - name: Allow only Patroni to start PostgreSQL
-  pgha.cluster.postgres_start_guard:
-    config_directory: "{{ postgresql_config_directory }}"
-    data_directory: "{{ postgresql_data_directory }}"
-    bound: false
+  pgha.cluster._node:
+    call: postgres.provision.guard_start
+    with:
+      config_directory: "{{ postgresql_config_directory }}"
+      data_directory: "{{ postgresql_data_directory }}"
+      bound: false
 
 - name: Run Patroni on the nodes that have their data
   ansible.builtin.include_tasks: join.yml

@@ -16,5 +16,5 @@ def test_the_node_returns_to_service_after_any_failure() -> None:
 def test_corosync_is_checked_before_its_configuration_is_written() -> None:
     """A rejected file would remain, and keep the node out of the cluster after its next boot."""
     tasks = yaml.safe_load((PROJECT / "roles/corosync/tasks/restart.yml").read_text(encoding="utf-8"))
-    steps = [("pgha.cluster.corosync_apply" in task, bool(task.get("check_mode"))) for task in tasks]
+    steps = [("corosync_config.apply" in str(task), bool(task.get("check_mode"))) for task in tasks]
     assert steps == [(True, True), (False, False), (True, False)]

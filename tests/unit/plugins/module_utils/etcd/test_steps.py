@@ -11,7 +11,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd import membership
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd.member import Member
-from ansible_collections.pgha.cluster.plugins.modules._etcd_member import work
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 MEMBERS = {"n1": "192.0.2.11", "n2": "192.0.2.12", "v1": "2001:db8::19"}
 
@@ -23,7 +23,8 @@ def found(*tokens):
 def step(tmp_path, name, tokens=("", "", ""), **changes):
     member = {"name": "v1", "members": MEMBERS, "port": "2479", "peer_port": 2480, "unit": "u", "tls": "", **changes}
     member |= {"directory": str(tmp_path), "bootstrap": str(tmp_path / "bootstrap")}
-    return work({"step": name, "member": member, "found": found(*tokens)}, None, check_mode=True)
+    others = {} if name == "inspect" else {"found": found(*tokens)}
+    return run_call(f"etcd.steps.{name}", {"member": member, **others}, check_mode=True)
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 _CA = "-----BEGIN CERTIFICATE-----\nQUJD\n-----END CERTIFICATE-----\n"
 
@@ -30,21 +30,21 @@ def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any
 
 
 def test_a_new_node_requests_and_imports_a_certificate(arguments: dict[str, Any]) -> None:
-    asked = run_module("qdevice_certificate", arguments)
+    asked = run_call("corosync.certificates.enrol", arguments)
     assert asked["reason"] == "it has no certificates yet"
     assert asked["request"] == "cmVxdWVzdA=="
-    assert run_module("qdevice_certificate", {**arguments, "certificate": "c2lnbmVk"})["changed"] is True
-    again = run_module("qdevice_certificate", arguments)
+    assert run_call("corosync.certificates.enrol", {**arguments, "certificate": "c2lnbmVk"})["changed"] is True
+    again = run_call("corosync.certificates.enrol", arguments)
     assert (again["changed"], again["request"]) == (False, "")
 
 
 def test_check_mode_makes_no_request(arguments: dict[str, Any], tmp_path: Path) -> None:
-    asked = run_module("qdevice_certificate", arguments, check_mode=True)
+    asked = run_call("corosync.certificates.enrol", arguments, check_mode=True)
     assert (asked["changed"], asked["request"]) == (True, "")
     assert not list(tmp_path.glob("nssdb*"))
 
 
 def test_a_missing_ca_is_an_error(arguments: dict[str, Any]) -> None:
-    result = run_module("qdevice_certificate", {**arguments, "ca": ""})
+    result = run_call("corosync.certificates.enrol", {**arguments, "ca": ""})
     assert result["failed"] is True
     assert "deploy the witness first" in result["msg"]

@@ -1,25 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``host_info``."""
+"""The state of a host, for the roles."""
 
-import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy import host_state
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.modules import host_info
 
 SAID = {
     "list": "installed:procps ",
     "--type=service,timer": "Id=a.service\nUnitFileState=enabled\n",
-    "show": (
-        "LoadState=loaded\nActiveState=active\nUnitFileState=enabled\nInactiveExitTimestampMonotonic=1\n"
-        "StateChangeTimestampMonotonic=1\nNeedDaemonReload=no\n"
-    ),
 }
 
 
@@ -32,32 +27,25 @@ def look(place: Path, failing: str = "", asks_with: str = "/bin/sh", **more: str
         "list_packages": ["dpkg", "list"],
         "package_lists": f"{place}/*_Packages*",
         "package_journal": f"{place}/updates/[0-9]*",
-        "start_policy": f"{place}/policy-rc.d",
+        "start_policy": place / "policy-rc.d",
         "filter_probe": [asks_with, "x"],
         "moving": [],
-        "reads": {"a.service": [str(place / "rules")], "b.service": ["/b"]},
     }
-    return host_info.work(given, runner)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(host_state, "run", runner)
+        return host_state.read(**given)
 
 
 def test_every_value_is_returned(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(host_info, "NETWORK_SETTING", tmp_path / "tcp_retries2")
+    monkeypatch.setattr(host_state, "NETWORK_SETTING", tmp_path / "tcp_retries2")
     assert look(tmp_path) == {
-        "changed": False, "installed": "procps", "running": "a.service", "lists": False, "filters": True,
+        "installed": "procps", "running": "a.service", "lists": False, "filters": True,
         "interrupted": False, "barred": False, "process_group": "", "networks": [], "network_settings_writable": False,
     }  # fmt: skip
     (tmp_path / "mirror_main_binary-amd64_Packages.lz4").touch()
     assert look(tmp_path)["lists"] is True
     (tmp_path / "tcp_retries2").touch()
     assert look(tmp_path)["network_settings_writable"] is True
-
-
-@pytest.mark.parametrize(("since", "reload", "running"), [(60, "no", "a.service"), (-60, "no", ""), (60, "yes", "")])
-def test_a_service_running_with_old_files_is_omitted(tmp_path: Path, since: float, reload: str, running: str) -> None:
-    (tmp_path / "rules").touch()
-    moved = f"StateChangeTimestampMonotonic={(time.monotonic() + since) * 1e6:.0f}"
-    show = f"{SAID['show']}{moved}\nNeedDaemonReload={reload}\n"
-    assert look(tmp_path, show=show)["running"] == running
 
 
 def test_the_start_policy_counts_only_after_an_interrupted_installation(tmp_path: Path) -> None:

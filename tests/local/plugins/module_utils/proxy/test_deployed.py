@@ -1,15 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module proxy_info."""
+"""What a host already has."""
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.modules import proxy_info
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy import deployed
 
 
 def test_the_entries_come_without_their_passwords(tmp_path):
     path = tmp_path / "pg_hba.conf"
-    assert proxy_info.work({"hba_file": str(path)}, run)["hba"] == []
+    assert deployed.read(hba_file=path)["hba"] == []
     path.write_text('local all all peer\nhostssl "my db",b all 10.0.0.0/8 ldap ldapbindpasswd="hush"\n')
-    (entry,) = proxy_info.work({"hba_file": str(path)}, run)["hba"]
+    (entry,) = deployed.read(hba_file=path)["hba"]
     assert list(entry.values()) == ["hostssl", '"my db",b', "all", "10.0.0.0/8", "ldap", ""]

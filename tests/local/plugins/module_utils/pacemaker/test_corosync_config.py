@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FIXTURES
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 _CONFIG = "totem {\n    cluster_name: demo\n    token: %d\n}\n"
 _SHOWN = (
@@ -35,7 +35,9 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakePrograms:
 
 
 def _apply(text: str, *, check_mode: bool = False) -> dict[str, object]:
-    return run_module("corosync_apply", {"content": text, "key_file": "/nonexistent"}, check_mode=check_mode)
+    return run_call(
+        "pacemaker.corosync_config.apply", {"content": text, "key_file": "/nonexistent"}, check_mode=check_mode
+    )
 
 
 def test_no_difference_touches_nothing(server: FakePrograms) -> None:
@@ -95,7 +97,7 @@ def test_a_node_without_resources_is_restarted(server: FakePrograms, node: str, 
     server.add("systemctl", f'case "$*" in {_SHOWN} *corosync-qdevice) exit 3;; esac')
     server.add("crm_mon", f"cat {FIXTURES}/3.0/crm_mon-standby.xml")
     given = {"content": _CONFIG % 1000 + "quorum {\n    wait_for_all: 1\n}\n", "key_file": "/nonexistent", "node": node}
-    result = run_module("corosync_apply", given, check_mode=True)
+    result = run_call("pacemaker.corosync_config.apply", given, check_mode=True)
     assert result.get("failed", False) is refused
     assert refused or result["effort"] == "restart"
 
@@ -127,18 +129,18 @@ def test_qdevice_restarts_only_if_the_nodes_are_quorate_without_it(server: FakeP
     config = tmp_path / "corosync.conf"
     config.write_text("new")
     arguments = {"content": _CONFIG % 1000, "key_file": "/nonexistent", "qdevice_files": [str(config)], "wait": 0}
-    result = run_module("corosync_apply", arguments)
+    result = run_call("pacemaker.corosync_config.apply", arguments)
     assert result["failed"] is True
     assert "majority without the witness" in str(result["msg"])
     assert "restart corosync-qdevice" not in server.calls("systemctl")
     server.add("corosync-quorumtool", 'printf "Quorate: Yes\\nNodes: 3\\nQuorum: 3\\n 1 1 A,V,NMW n1 (local)\\n"')
-    assert run_module("corosync_apply", arguments)["qdevice_restarted"] is True
+    assert run_call("pacemaker.corosync_config.apply", arguments)["qdevice_restarted"] is True
     assert "restart corosync-qdevice" in server.calls("systemctl")
 
 
 def _complete(config: str, *, check_mode: bool = False) -> dict[str, object]:
     arguments = {"content": config, "key_file": "/nonexistent", "complete": True, "wait": 0}
-    return run_module("corosync_apply", arguments, check_mode=check_mode)
+    return run_call("pacemaker.corosync_config.apply", arguments, check_mode=check_mode)
 
 
 def test_nodes_that_cannot_reach_each_other_are_refused(server: FakePrograms, tmp_path: Path) -> None:

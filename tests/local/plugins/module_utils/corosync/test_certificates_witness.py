@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 @pytest.fixture(name="vote_host")
@@ -28,25 +28,25 @@ def _vote_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[FakePro
 
 def test_without_a_request_it_only_reads(vote_host: tuple[FakePrograms, dict[str, Any]]) -> None:
     programs, arguments = vote_host
-    result = run_module("qnetd_certificate", arguments)
+    result = run_call("corosync.certificates.sign", arguments)
     assert (result["changed"], result["ca"], result["certificate"]) == (False, "authority\n", "")
     assert programs.calls("corosync-qnetd-certutil") == []
 
 
 def test_a_request_is_signed(vote_host: tuple[FakePrograms, dict[str, Any]]) -> None:
     _programs, arguments = vote_host
-    result = run_module("qnetd_certificate", {**arguments, "request": "cmVxdWVzdA=="})
+    result = run_call("corosync.certificates.sign", {**arguments, "request": "cmVxdWVzdA=="})
     assert (result["changed"], result["certificate"]) == (True, "cmVxdWVzdCBzaWduZWQ=")
 
 
 def test_check_mode_signs_nothing(vote_host: tuple[FakePrograms, dict[str, Any]]) -> None:
     programs, arguments = vote_host
-    result = run_module("qnetd_certificate", {**arguments, "request": "cmVxdWVzdA=="}, check_mode=True)
+    result = run_call("corosync.certificates.sign", {**arguments, "request": "cmVxdWVzdA=="}, check_mode=True)
     assert (result["changed"], result["certificate"]) == (True, "")
     assert programs.calls("corosync-qnetd-certutil") == []
 
 
 def test_a_witness_without_a_ca_is_an_error(tmp_path: Path) -> None:
-    result = run_module("qnetd_certificate", {"cluster_name": "demo", "database": str(tmp_path)})
+    result = run_call("corosync.certificates.sign", {"cluster_name": "demo", "database": str(tmp_path)})
     assert result["failed"] is True
     assert "no certificate authority" in result["msg"]

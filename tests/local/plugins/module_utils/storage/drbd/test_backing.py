@@ -11,10 +11,9 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import backing, gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import label_of
-from ansible_collections.pgha.cluster.plugins.modules import drbd_device
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import MIB, FileDisk, Server
 
 
@@ -23,10 +22,8 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
     return Server(tmp_path, monkeypatch)
 
 
-def prepare(server: Server, *, check_mode: bool = False, **changes: Any) -> dict[str, Any]:
-    """Run the module's work."""
-    params = {"overwrite_signature": "", **changes}
-    return drbd_device.work(params, server.gateway, server.disk, check_mode)
+def prepare(server: Server, *, check_mode: bool = False, overwrite_signature: str = "") -> dict[str, Any]:
+    return backing.prepare_disk(server.gateway, server.disk, overwrite_signature, check_mode=check_mode)
 
 
 def test_check_mode_change_and_idempotence(server: Server) -> None:
@@ -118,25 +115,23 @@ def test_a_refusal_by_drbd_is_passed_on(server: Server) -> None:
 def test_a_device_in_use_or_of_another_resource_is_refused(server: Server) -> None:
     disk = server.disk
     disk.held = ("drbd0",)
-    params = {"overwrite_signature": ""}
     with pytest.raises(PghaError, match="in use: drbd0"):
-        drbd_device.work(params, server.gateway, disk, False)
+        backing.prepare_disk(server.gateway, disk, "", check_mode=False)
     server.answers("sh-resources) echo other pgha;;")
     with pytest.raises(PghaError, match="belongs to the DRBD resource other"):
         prepare(server)
 
 
 def test_a_missing_device_is_named(server: Server) -> None:
-    result = run_module("drbd_device", {"device": "/nonexistent"})
+    result = run_call("storage.drbd.backing.prepare", {"device": "/nonexistent"})
     assert result["failed"] is True
     assert "/nonexistent does not exist" in result["msg"]
     assert server.calls() == []
-    result = run_module("drbd_device", {"device": str(server.device)})
+    result = run_call("storage.drbd.backing.prepare", {"device": str(server.device)})
     assert "is not a block device" in result["msg"]
 
 
 OURS = label_of("orders")
-PARAMS = {"overwrite_signature": ""}
 
 
 @pytest.fixture(name="used")
@@ -166,10 +161,9 @@ def holds(used: Server, label: str | None, *signatures: str) -> None:
     used.signatures.write_text(json.dumps(found))
 
 
-def prepare_for(used: Server, cluster: str = "orders", **changes: str) -> dict[str, Any]:
-    """Run the module's work."""
+def prepare_for(used: Server, cluster: str = "orders", overwrite_signature: str = "") -> dict[str, Any]:
     disk = FileDisk(run, str(used.device), cluster)
-    return drbd_device.work({**PARAMS, **changes}, used.gateway, disk, False)
+    return backing.prepare_disk(used.gateway, disk, overwrite_signature, check_mode=False)
 
 
 @pytest.mark.parametrize(
@@ -230,4 +224,4 @@ def test_a_disk_that_is_in_use_is_not_cleared(used: Server) -> None:
     disk = FileDisk(run, str(used.device), "orders")
     disk.held = ("drbd0",)
     with pytest.raises(PghaError, match="in use: drbd0"):
-        drbd_device.work({**PARAMS, "overwrite_signature": "drbd"}, used.gateway, disk, False)
+        backing.prepare_disk(used.gateway, disk, "drbd", check_mode=False)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 _CONFIG = "nodelist {\n  node {\n    name: node1\n  }\n}\n"
 _CIB = "<cib><configuration><nodes><node uname='{node}'/></nodes><resources/><constraints/></configuration></cib>"
@@ -30,27 +30,27 @@ def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any
 
 
 def test_the_state_is_moved_once(arguments: dict[str, Any], tmp_path: Path) -> None:
-    assert run_module("corosync_leftover", arguments)["moved"] == [str(tmp_path / "cib")]
+    assert run_call("corosync.leftover.move_aside", arguments)["moved"] == [str(tmp_path / "cib")]
     assert list((tmp_path / "cib").iterdir()) == []
     (aside,) = tmp_path.glob("cib.package-default-*")
     assert (aside / "cib.xml").exists()
-    assert run_module("corosync_leftover", arguments)["changed"] is False
+    assert run_call("corosync.leftover.move_aside", arguments)["changed"] is False
 
 
 def test_check_mode_moves_nothing(arguments: dict[str, Any], tmp_path: Path) -> None:
-    assert run_module("corosync_leftover", arguments, check_mode=True)["changed"] is True
+    assert run_call("corosync.leftover.move_aside", arguments, check_mode=True)["changed"] is True
     assert (tmp_path / "cib" / "cib.xml").exists()
 
 
 def test_nothing_is_moved_with_a_changed_configuration(arguments: dict[str, Any], tmp_path: Path) -> None:
     (tmp_path / "corosync.conf").write_text(_CONFIG + "# ours\n")
-    assert run_module("corosync_leftover", arguments)["changed"] is False
+    assert run_call("corosync.leftover.move_aside", arguments)["changed"] is False
     assert (tmp_path / "cib" / "cib.xml").exists()
 
 
 def test_a_cib_with_other_nodes_is_refused(arguments: dict[str, Any], tmp_path: Path) -> None:
     (tmp_path / "cib" / "cib.xml").write_text(_CIB.format(node="db7"))
-    result = run_module("corosync_leftover", arguments)
+    result = run_call("corosync.leftover.move_aside", arguments)
     assert result["failed"] is True
     assert "db7" in result["msg"]
     assert (tmp_path / "cib" / "cib.xml").exists()

@@ -9,14 +9,15 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.modules import shared_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk import backing
 from ansible_collections.pgha.cluster.tests.support.fakes.shared_disk import MIB, SIZE, FileDisk, disk_in
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
-def prepare(disk: FileDisk, *, check_mode: bool = False, **changes: str) -> dict[str, Any]:
-    """Run the module's work."""
-    return shared_disk.work({"cluster": "orders", "overwrite_signature": "", **changes}, disk, check_mode)
+def prepare(
+    disk: FileDisk, *, check_mode: bool = False, cluster: str = "orders", overwrite_signature: str = ""
+) -> dict[str, Any]:
+    return backing.prepare_disk(disk, cluster, overwrite_signature, check_mode=check_mode)
 
 
 def test_check_mode_change_and_idempotence(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -80,6 +81,6 @@ def test_a_file_system_that_cannot_be_made_is_an_error(tmp_path: Path, monkeypat
 
 
 def test_a_disk_that_is_not_there_is_refused_with_its_variable() -> None:
-    result = run_module("shared_disk", {"device": "/dev/disk/by-id/none", "cluster": "orders"})
+    result = run_call("storage.shared_disk.backing.prepare", {"device": "/dev/disk/by-id/none", "cluster": "orders"})
     assert result["failed"] is True
     assert "does not exist" in result["msg"] and "pgha_disk" in result["msg"]

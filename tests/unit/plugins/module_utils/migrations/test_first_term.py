@@ -1,32 +1,36 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module _pgsql_record, and the changes of the record behind it."""
+"""The first term, and the other changes of the record."""
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations import first_term
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import last_synchronous_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
-from ansible_collections.pgha.cluster.plugins.modules import _pgsql_record
 
 
 def test_each_change_is_made_once_and_not_in_check_mode(tmp_path, monkeypatch):
     settings = Settings("n1", "/bin", record_directory=str(tmp_path / "record"), run_directory=str(tmp_path / "run"))
     monkeypatch.setattr(operator, "installed", lambda: settings)
-    monkeypatch.setattr(_pgsql_record, "run", lambda *_given, **_options: Completed(102, "", ""))
-    for state, data in (("primary", Data.COMPLETE), ("rebuilt", Data.REBUILT)):
-        changed = [_pgsql_record.work(state, check=check)["changed"] for check in (True, False, False)]
-        assert changed == [True, True, False]
-        assert Store(settings).record().data is data
-    assert not _pgsql_record.work("taken_over", check=False)["changed"], "the cluster already has a term"
+    monkeypatch.setattr(first_term, "run", lambda *_given, **_options: Completed(102, "", ""))
+    assert [first_term.begin(new=True, check_mode=check)["changed"] for check in (True, False, False)] == [
+        True,
+        True,
+        False,
+    ]
+    assert Store(settings).record().data is Data.COMPLETE
+    assert [operator.forget(settings, check=check) for check in (True, False, False)] == [True, True, False]
+    assert Store(settings).record().data is Data.REBUILT
+    assert not first_term.begin(new=False, check_mode=False)["changed"], "the cluster already has a term"
 
 
 def test_it_does_nothing_without_the_resource_agent(monkeypatch):
     monkeypatch.setattr(operator, "installed", lambda: None)
-    assert _pgsql_record.work("primary", check=False) == {"changed": False}
+    assert first_term.begin(new=True, check_mode=False) == {"changed": False}
 
 
 def test_the_later_of_two_forced_promotions_wins_although_neither_node_knew_of_the_other(tmp_path, monkeypatch):

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.start_guard import NAME, PERMIT, StartGuard
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show_templates
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -45,7 +45,7 @@ class Node:
     def guard(self, *, check_mode: bool = False) -> dict[str, Any]:
         places = {"config_directory": self.config, "data_directory": self.postgres.data}
         places |= {"permit": self.permit, "program": self.program}
-        return run_module("postgres_start_guard", {key: str(one) for key, one in places.items()}, check_mode=check_mode)
+        return run_call("postgres.provision.guard_start", places, check_mode=check_mode)
 
     def must_reload(self, megabytes: int) -> None:
         self.postgres.sql(f"ALTER SYSTEM SET work_mem = '{megabytes}MB'")

@@ -8,14 +8,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import notes
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.modules import agent_note
-from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 def note(place: Path, name: str, check_mode: bool = False, **attributes: str | None) -> dict[str, Any]:
     given = {key.replace("_", "-"): value for key, value in attributes.items()}
-    return agent_note._note(module_with(check_mode, name=name, attributes=given, path=str(place)))
+    return notes.record(name=name, attributes=given, path=place, check_mode=check_mode)
 
 
 def test_attributes_are_merged_and_idempotent(tmp_path: Path) -> None:

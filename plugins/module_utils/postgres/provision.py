@@ -1,0 +1,125 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a deploy does to the local PostgreSQL besides placing files: its data directory, start guard and timeouts."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+
+from ..common.calls import Result, acts, reads
+from ..common.errors import PghaError
+from ..common.files import FileSpec, sync
+from ..common.runner import output_of
+from ..common.system.hardware import MEMORY_LIMITS, memory_bytes
+from . import conninfo
+from .config import inherited, sizing
+from .config.start_guard import PERMIT, PROGRAM, StartGuard
+from .instance import Instance
+
+
+def _disk(storage: Path) -> int:
+    if storage.is_block_device():
+        with storage.open("rb") as device:
+            return device.seek(0, os.SEEK_END)
+    return shutil.disk_usage(next(one for one in (storage, *storage.parents) if one.exists())).total
+
+
+@reads
+def read_capacity(*, storage: Path, settings_file: Path, adopted: bool = False) -> Result:
+    """Return the ``capacity`` from which settings are sized, and the file of those that all nodes have ``inherited``.
+
+    :param storage: the directory or block device of the WAL. A directory need not exist yet.
+    :param settings_file: has the sized settings.
+    :param adopted: the cluster starts from the existing server on this node.
+    """
+    capacity = {
+        "memory": memory_bytes(MEMORY_LIMITS),
+        "cores": len(os.sched_getaffinity(0)),
+        "disk": _disk(storage),
+        "settings": sizing.parse(settings_file.read_text(encoding="utf-8") if settings_file.is_file() else ""),
+    }
+    read = inherited.of_adopted if adopted else inherited.read
+    return {"capacity": capacity, "inherited": read(settings_file.parent.parent)}
+
+
+def _initialise(data: Path, initdb: list[str]) -> None:
+    if data.exists() and {entry.name for entry in data.iterdir()} - {"PG_VERSION"}:
+        raise PghaError(f"{data} has no pg_control, but it is not empty. It was not changed.")
+    # Otherwise a power failure could leave a partial data directory, which later runs would take for a cluster.
+    draft = Path(f"{data}.pgha-initdb")
+    if draft.exists():
+        shutil.rmtree(draft)
+    output_of([*initdb, f"--pgdata={draft}"], f"initdb failed for {data}.", timeout=3600)
+    (data / "PG_VERSION").unlink(missing_ok=True)
+    draft.rename(data)
+    sync(data.parent)
+
+
+@acts
+def initialise(*, path: Path, initdb: list[str], check_mode: bool) -> Result:
+    """Run this initdb command, unless there is a cluster. Has to run as postgres. Never changes existing data."""
+    missing = not (path / "global/pg_control").exists()
+    if missing and not check_mode:
+        _initialise(path, initdb)
+    return {"changed": missing}
+
+
+@acts
+def create_placeholder(*, path: Path, version: str, check_mode: bool) -> Result:
+    """Create a data directory that has only PG_VERSION, unless there is one."""
+    placeholder = (
+        FileSpec(path, "postgres", "postgres", 0o700, None),
+        FileSpec(path / "PG_VERSION", "postgres", "postgres", 0o600, f"{version}\n".encode(), force=False),
+    )
+    differing = [spec for spec in placeholder if not spec.matches()]
+    for spec in () if check_mode else differing:
+        spec.apply()
+    return {"changed": bool(differing)}
+
+
+@acts
+def guard_start(
+    *,
+    config_directory: Path,
+    data_directory: Path,
+    permit: Path = PERMIT,
+    program: Path = PROGRAM,
+    bound: bool = True,
+    check_mode: bool,
+) -> Result:
+    """Keep PostgreSQL from starting without the start permit. A running server needs no restart and no reload.
+
+    :param bound: a running server reads these files, and so needs the permit. Under Patroni it does not.
+    """
+    guard = StartGuard(config_directory, data_directory, permit, program, bound=bound)
+    gaps = list(guard.gaps())
+    if not check_mode:
+        try:
+            for gap in gaps:
+                gap.close()
+        except OSError as refused:
+            raise PghaError("The start guard cannot be written.", said=str(refused)) from refused
+        if left := [gap.text for gap in guard.gaps()]:
+            raise PghaError("The start guard is not in effect.", said="; ".join(left))
+    fixed = [gap.text for gap in gaps]
+    return {
+        "changed": bool(gaps),
+        "fixed": fixed,
+        "diff": {"before": "".join(f"{one}\n" for one in fixed), "after": ""},
+    }
+
+
+@acts
+def set_standby_timeouts(
+    *, instance: Instance, options: str, file: Path | None = None, only_longer: bool = False, check_mode: bool
+) -> Result:
+    """Change libpq parameters in the primary_conninfo of a running standby. Its WAL receiver reconnects.
+
+    :param file: also stores them here, for the standby's next start.
+    :param only_longer: change nothing where that would shorten the connection's wal_sender_timeout.
+    """
+    stored = file is not None and conninfo.store(file, options, only_longer=only_longer, check=check_mode)
+    reconnected = conninfo.apply(vars(instance), options, only_longer=only_longer, check=check_mode)
+    return {"changed": stored or reconnected, "reconnected": reconnected}
