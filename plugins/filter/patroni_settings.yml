@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Derives the keys that a deploy sets with M(pgha.cluster.patroni_config).
+    - Derives the keys that a deploy sets.
   positional: topology
   options:
     _input:

@@ -37,7 +37,6 @@ __common_agent_vips: >-
   {%- set _ = found.append({'kind': kind, 'ip': vip.address, 'prefix': vip.prefix}) -%}
   {%- endfor -%}
   {{ found }}
-__common_agent_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 __common_agent_vip_addresses: "{{ __common_agent_vips | map(attribute='ip') }}"
 
 # Allowed sources per port when pgha_firewall is on.

@@ -81,7 +81,6 @@ __stack_drbd_attributes: "{{ stack_drbd_discovered.crm.node_attributes[inventory
 # After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
 __stack_drbd_watchdog_wait: "{{ common_pacemaker_watchdog_wait.seconds | default(0) if pgha_config.watchdog else 0 }}"
 __stack_drbd_fenced: "{{ pgha_topology.fence_devices | length > 0 or pgha_config.watchdog | length > 0 }}"
-__stack_drbd_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 
 # A playbook of the collection has registered it. See docs/stack-operations.md.
 pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]

@@ -44,21 +44,6 @@ __stack_pacemaker_standby_conninfo: >-
   {{ ['passfile=' ~ postgresql_password_file, 'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt',
   'connect_timeout=3', 'dbname=postgres'] | join(' ') }}
 
-# The VIPs that move with the primary.
-__stack_pacemaker_primary_vips: >-
-  {%- set found = [] -%}
-  {%- for kind in ['write', 'replication'] if kind in pgha_topology.virtual -%}
-  {%- set vip = pgha_topology.virtual[kind] -%}
-  {%- set _ = found.append({'resource': kind ~ '-address', 'ip': vip.address, 'prefix': vip.prefix}) -%}
-  {%- endfor -%}
-  {{ found }}
-
-# The resource agent's states for a streaming standby.
-__stack_pacemaker_streaming_states: ['HS:sync', 'HS:async', 'HS:potential']
-
-# The state of a standby that the primary has admitted.
-__stack_pacemaker_settled_states: "{{ ['HS:async'] if pgha_config.replication_mode == 'async' else ['HS:sync'] }}"
-
 # Allowed sources per port when pgha_firewall is on. Corosync uses one port per link.
 __stack_pacemaker_ports:
   - name: corosync

@@ -6,8 +6,6 @@ __stack_patroni_settings: >-
   {{ pgha_config.patroni | pgha.cluster.patroni_settings(pgha_topology, mode=pgha_config.replication_mode,
   tolerance=pgha_timeouts.tolerance, rejoin=pgha_config.rejoin, postgresql=__postgresql_wanted, slots=pgha_config.peer.slots | default([])) }}
 __stack_patroni_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
-__stack_patroni_ctl: [/usr/bin/patronictl, --config-file, /etc/patroni/config.yml]
-__stack_patroni_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 __stack_patroni_addresses: "{{ __stack_patroni_layout.nodes.values() | list }}"
 
 # Allowed sources per port when pgha_firewall is on.
