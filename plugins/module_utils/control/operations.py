@@ -40,7 +40,7 @@ from ..node.rejoin.run import replace_data
 from ..node.state.service import PostgresProbe
 from ..node.state.snapshot import PRIMARY, STANDBY
 from ..operations.rebuild_standby import How
-from ..postgres import gateway
+from ..postgres import gateway, pgdata
 from ..postgres.contents import subscriptions
 from ..postgres.pooler import checkpoints
 from ..postgres.rebuild import standby
@@ -153,7 +153,11 @@ def plan_rebuild(node: NodeConfig, manager: Manager, request: Rebuild) -> list[s
     """Return what :func:`rebuild` would do with the data, and why."""
     if not node.streaming:
         return []
-    plan = as_owner(_copy, node, _copy_options(node, manager, request), request, print, True)
+    options = _copy_options(node, manager, request)
+    if pgdata.postmaster_pid(node.instance.data):
+        then = "clone: a new clone was requested" if options["force"] else "Its data then decides the method."
+        return ["PostgreSQL is stopped first.", then]
+    plan = as_owner(_copy, node, options, request, print, True)
     return [f"{plan['decision']}: {plan['reason']}"]
 
 
