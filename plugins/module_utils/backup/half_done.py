@@ -114,7 +114,7 @@ def sound_target(scratch: Scratch, planned: RestorePlan) -> tuple[Target, list[s
     if end is None:
         return target, []
     line = f"Recovery ended {commits} commits early, because a {end.manager.lower()} was being dropped at the target."
-    return Target(LSN, str(Lsn(end.lsn)), target.timeline), [line] * bool(commits)
+    return Target(LSN, str(Lsn(end.lsn)), target.timeline), [line] if commits else []
 
 
 def _was_marked_since_backup(reader: WalReader, end: int, filenode: int, ctid: str) -> bool:

@@ -128,7 +128,8 @@ def close(session: Session) -> list[str]:
     for table, column in JOBS.items():
         if ask("SELECT 1 FROM pg_class WHERE oid = to_regclass(%s) AND relkind = 'r'", table):
             jobs = ask(f"UPDATE {table} SET {column} = false WHERE {column} RETURNING 1")
-            lines += [f"{len(jobs)} scheduled jobs in {table} are OFF"] * bool(jobs)
+            if jobs:
+                lines.append(f"{len(jobs)} scheduled jobs in {table} are OFF")
     ask("RESET session_replication_role")
     return lines
 

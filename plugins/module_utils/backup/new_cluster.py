@@ -63,4 +63,6 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
         planned = plan(config, tool, target)
         _timeline, lines = recover_beside(config, tool, planned, _prepare, ProgressFile(Path(log.name)))
         put_backup_in_place(config.data, config.instance.config)
-    return [*lines, *[f"{planned.backups[0].label} has pages with BAD CHECKSUMS."] * planned.backups[0].damaged]
+    if planned.backups[0].damaged:
+        return [*lines, f"{planned.backups[0].label} has pages with BAD CHECKSUMS."]
+    return lines

@@ -124,7 +124,9 @@ class Pruning:
             "WITH gone AS (DELETE FROM pg_largeobject_metadata AS m WHERE NOT EXISTS ("
             f"SELECT FROM ({used}) AS used (id) WHERE id = m.oid) RETURNING 1) SELECT count(*) FROM gone"
         )
-        return [f"Left out are {count} large objects that no oid column of these tables refers to."] * bool(count)
+        if count:
+            return [f"Left out are {count} large objects that no oid column of these tables refers to."]
+        return []
 
     def _replace_roles(self, existing: Collection[str]) -> list[str]:
         """pg_database_owner has no privileges of its own, so no view or function gains any."""

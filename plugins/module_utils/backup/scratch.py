@@ -161,7 +161,9 @@ class Scratch:
             directory.mkdir(mode=0o700, exist_ok=True)
         words = ["restore", f"--set={backup.label}", f"--pg1-path={self.place}", f"--target-timeline={timeline}"]
         words += [f"--db-exclude={oid}" for oid in without]
-        self.tool.copy([*words, *["--delta"] * delta], f"restoring {backup.label}", self.progress, self._sandbox, own)
+        if delta:
+            words.append("--delta")
+        self.tool.copy(words, f"restoring {backup.label}", self.progress, self._sandbox, own)
         kept = auto_conf.without(
             auto_conf.read(self.place), lambda name: auto_conf.is_connection(name) or name == "restore_command"
         )

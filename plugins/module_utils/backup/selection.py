@@ -52,7 +52,7 @@ def resolve(typed: str, names: Collection[Name], kind: str, where: str) -> Name:
     ranked = sorted(
         found or names, key=lambda name: -difflib.SequenceMatcher(None, typed.rpartition(".")[2], name[-1]).ratio()
     )
-    more = f", and {len(ranked) - MOST_SHOWN} more" * (len(ranked) > MOST_SHOWN)
+    more = f", and {len(ranked) - MOST_SHOWN} more" if len(ranked) > MOST_SHOWN else ""
     raise PghaError(
         f"There is {'more than one' if found else 'no'} {kind} {typed} {where}. {UNTOUCHED}",
         expected=f"one of {', '.join('.'.join(name) for name in ranked[:MOST_SHOWN]) or 'none'}{more}",
@@ -123,7 +123,8 @@ def needed(chosen: Iterable[Object], dependencies: Sequence[Dependency]) -> set[
         else:
             # A part leads back to its owner, which must not bring the owner's children along.
             edges[one.dependent].append((one.on, not one.part))
-            edges[one.on] += [(one.dependent, False)] * one.part
+            if one.part:
+                edges[one.on].append((one.dependent, False))
     seen = reachable(
         ((one, True) for one in chosen),
         lambda visit: [*edges[visit[0]], *((child, True) for child in children[visit[0]] if visit[1])],

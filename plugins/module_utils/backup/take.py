@@ -64,7 +64,7 @@ def _backup(config: BackupConfig, tool: PgBackRest, kind: str, progress: Progres
     words = ["backup", f"--type={TYPES[kind]}", "--no-expire-auto"]
     source = "a standby" if config.standbys else "the primary"
     try:
-        tool.copy([*words, *["--backup-standby"] * config.standbys], f"{kind} backup", progress)
+        tool.copy([*words, "--backup-standby"] if config.standbys else words, f"{kind} backup", progress)
     except PgBackRestError as error:
         behind = error.code == WAL_TIMEOUT and "standby" in (error.said or "")
         if not config.standbys or not (behind or error.code in NO_STANDBY):

@@ -203,7 +203,9 @@ class _Removal:
         tables = [one for one in others if names[one].name and not names[one].partitioned]
         if not done.only_replaces:
             dropped = [one for one in tables if one not in self._rewritten and not names[one].live]
-            tables = [one for one in tables if one in self._rewritten] + dropped * bool(self._deleted_from(PG_TYPE))
+            tables = [one for one in tables if one in self._rewritten]
+            if self._deleted_from(PG_TYPE):
+                tables += dropped
             if len(dropped) > 1 or (done.replacing and not self._rewritten):
                 return files
         return known + tables

@@ -81,7 +81,9 @@ class WalReader:
         *,
         data: Path | None = None,
     ) -> None:
-        self._options = ["--no-archive-async", *[f"--pg1-path={data}"] * bool(data)]
+        self._options = ["--no-archive-async"]
+        if data:
+            self._options.append(f"--pg1-path={data}")
         self._config, self._tool, self._place, self._progress = config, tool, place / "wal", progress
         catalog = tool.catalog(pgdata.major_version(config.instance.binaries))
         if not catalog.backups:

@@ -162,8 +162,9 @@ def _token(tolerance: float, explicit: Explicit, ordered: bool) -> tuple[int, li
     """Return Corosync's token timeout; it is lowered to fit an explicit ``wal_sender_timeout``."""
     wanted, sender = round(tolerance * 1000) + TOKEN_SLACK_MS, explicit.wal_sender_timeout
     if explicit.token is not None:
-        short = explicit.token < tolerance * 1000
-        return explicit.token, [f"corosync_token_ms is {explicit.token}: a longer stall gets a node fenced"] * short
+        if explicit.token < tolerance * 1000:
+            return explicit.token, [f"corosync_token_ms is {explicit.token}: a longer stall gets a node fenced"]
+        return explicit.token, []
     if not ordered or not sender:
         return wanted, []
     fitting = _token_within(sender - _reply_age(explicit, sender) - QUORUM_MARGIN_MS, explicit.consensus)
@@ -247,7 +248,7 @@ def _drbd(tolerance: float) -> tuple[dict[str, int], list[str]]:
         "ping_timeout": round(10 * min(tolerance + 1, DRBD_LONGEST_PING_TIMEOUT)),
     }
     capped = f"DRBD waits {DRBD_LONGEST_PING_TIMEOUT:g} s at most: a longer stall disconnects the disks until a resync"
-    return options, [capped] * (tolerance > DRBD_LONGEST_PING_TIMEOUT)
+    return options, [capped] if tolerance > DRBD_LONGEST_PING_TIMEOUT else []
 
 
 def _agent(tolerance: float, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
@@ -266,7 +267,7 @@ def _agent(tolerance: float, explicit: Mapping[str, float]) -> tuple[dict[str, f
         **explicit,
     }
     short = [f"{name} is {timing[name]:g} s" for name in timing if name in _AGENT_LIMITS and timing[name] < tolerance]
-    return timing, [f"with failover_agent_timing, {' and '.join(short)}"] * bool(short)
+    return timing, [f"with failover_agent_timing, {' and '.join(short)}"] if short else []
 
 
 def derive(

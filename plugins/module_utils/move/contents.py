@@ -99,7 +99,7 @@ def _unequal(sides: Sequence[Side], readers: Sequence[Session], table: str, says
         copied = pool.submit(_digest, readers[1], table, says[1], duty)
         original = _digest(readers[0], table, says[0], duty)
     counts = f"{original[0]} rows on {sides[0].name}, {copied.result()[0]} on {sides[1].name}"
-    return counts * (original != copied.result())
+    return "" if original == copied.result() else counts
 
 
 def differences(source: Side, copy: Side, database: str, say: Say) -> Iterator[str]:

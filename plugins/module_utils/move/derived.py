@@ -59,8 +59,9 @@ def refresh(source: Side, copy: Side, database: str, names: Sequence[str], say: 
         try:
             copy.ask(statement, timeout, [*given], [*given.values()], database=database, seconds=LONG_SECONDS)
         except PghaError as failed:
+            when = " in the pause" if deadline else ""
             error = PghaError(
-                f"The materialized view {name} in {database} cannot be refreshed{' in the pause' * bool(deadline)}.",
+                f"The materialized view {name} in {database} cannot be refreshed{when}.",
                 said=failed.said,
                 next_step=f"run this again, and do not refresh it on {source.name} meanwhile" if deadline else None,
             )

@@ -165,7 +165,7 @@ def defects(source: Side, copy: Side, database: str) -> list[str]:
     """Return why a database that was copied needs a new copy, as far as that is known without reading rows."""
     if damage := stream.damage(source, copy, database):
         return [damage]
-    opened = [f"{database} on {copy.name} is open for writes"] * (not gate.is_closed(copy, database))
+    opened = [] if gate.is_closed(copy, database) else [f"{database} on {copy.name} is open for writes"]
     return [*opened, *definitions.differences(source, copy, database)]
 
 

@@ -241,7 +241,9 @@ def _gating(side: Side, table: Table) -> Iterator[str]:
     if table.replicated and not table.identified:
         former = "'n'" if table.identity == "n" else "'d'"
         yield f"ALTER TABLE ONLY {table.name} REPLICA IDENTITY FULL"
-    events = "INSERT OR UPDATE OR DELETE" + " OR TRUNCATE" * (not table.foreign or side.version >= 16)
+    events = "INSERT OR UPDATE OR DELETE"
+    if not table.foreign or side.version >= 16:
+        events += " OR TRUNCATE"
     yield f"CREATE TRIGGER {ROLE} BEFORE {events} ON {table.name} EXECUTE FUNCTION {ROLE}.gate({former})"
     yield f"ALTER TABLE ONLY {table.name} ENABLE ALWAYS TRIGGER {ROLE}"
 
@@ -345,7 +347,8 @@ def _admitting(side: Side, database: str) -> Iterator[str]:
         names = dict(side.ask(GRANTEES))
         for function, role, passing in revoked:
             if role in names:
-                yield f"GRANT EXECUTE ON FUNCTION {function} TO {names[role]}" + " WITH GRANT OPTION" * passing
+                option = " WITH GRANT OPTION" if passing else ""
+                yield f"GRANT EXECUTE ON FUNCTION {function} TO {names[role]}{option}"
         yield f"COMMENT ON FUNCTION {ROLE}.gate() IS NULL"
 
 

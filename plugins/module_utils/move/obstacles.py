@@ -235,7 +235,7 @@ def of_move(source: Side, copy: Side, directories: Sequence[str] | None) -> Iter
 def refuse(obstacles: Iterable[Obstacle], accepted: Collection[str], consequence: str) -> None:
     """Refuse all that are not accepted, in one message."""
     if left := [obstacle for obstacle in obstacles if obstacle.risk not in accepted]:
-        lines = [f"- {text}" + f" [{risk}]" * bool(risk) for text, risk in left]
+        lines = [f"- {text} [{risk}]" if risk else f"- {text}" for text, risk in left]
         risks = ",".join(sorted({risk for _text, risk in left if risk}))
-        agree = f"; to agree to those with a name in brackets, add -e pgha_accept={risks}" * bool(risks)
+        agree = f"; to agree to those with a name in brackets, add -e pgha_accept={risks}" if risks else ""
         raise PghaError("\n".join([f"{consequence}, because:", *lines]), next_step=f"remove the obstacles{agree}")

@@ -84,7 +84,11 @@ class Move:
             else:
                 changed, copied = follow.follow(job, source, copy, rehearsal.rehearse)
                 said = f"{copy.name} follows {source.name}, and is read-only until promote_cluster.yml."
-            return {"changed": changed or bool(lines), "copied": copied * (copy is job.own), "lines": [*lines, said]}
+            return {
+                "changed": changed or bool(lines),
+                "copied": copied if copy is job.own else [],
+                "lines": [*lines, said],
+            }
 
     def compare(self, target: Side, status: Mapping[str, Any]) -> dict[str, Any]:
         """Check that the target can be promoted. ``proof`` is empty if there is nothing to do."""
@@ -133,7 +137,7 @@ class Move:
                 records[side].partner == other.identifier for side, other in (sides, sides[::-1])
             ):
                 source, copy = publisher_first(own, self.peer, starts_as_copy=self.starts_as_copy)
-            lines = [f"{self.peer.name} cannot be reached, and stays as it is."] * (len(sides) == 1)
+            lines = [f"{self.peer.name} cannot be reached, and stays as it is."] if len(sides) == 1 else []
             for side in (side for side in sides if records[side].term):
                 names = ", ".join(side.moved())
                 if side is source or (not source and records[side].writable):

@@ -118,14 +118,16 @@ def subscribe(source: Side, copy: Side, database: str, *, copy_data: bool) -> No
     """Create a new slot, and a subscription that is disabled."""
     unsubscribe(copy, database)
     drop_slots(source, database, copy.identifier)
-    failover = ", false, false, true" * (source.version >= 17)
+    failover = ", false, false, true" if source.version >= 17 else ""
     create = f"SELECT FROM pg_create_logical_replication_slot(%s, 'pgoutput'{failover})"
     # It waits for the transactions that are running.
     source.ask(create, slot_name(database), database=database, seconds=LONG_SECONDS)
     # With asynchronous commits, a failover of the subscriber would skip rows.
     chosen = f"create_slot = false, enabled = false, copy_data = {copy_data}, streaming = on, synchronous_commit = on"
-    chosen += ", run_as_owner = true" * (copy.version >= 16)
-    chosen += ", failover = true" * (min(source.version, copy.version) >= 17)
+    if copy.version >= 16:
+        chosen += ", run_as_owner = true"
+    if min(source.version, copy.version) >= 17:
+        chosen += ", failover = true"
     try:
         publications = ", ".join(gate.publications(source, database))
         create = f"CREATE SUBSCRIPTION {ROLE} CONNECTION %s PUBLICATION {publications} WITH (slot_name = %s, {chosen})"

@@ -26,7 +26,8 @@ SECONDS = 8.0
 
 def _as_source(own: Side, record: Record, view: MoveView) -> MoveView:
     idle = [name for name in record.databases if not (slot := stream.slot(own, name)) or not slot.active]
-    return replace(view, streaming=not idle, problem=f"nothing reads the changes of {', '.join(idle)}" * bool(idle))
+    problem = f"nothing reads the changes of {', '.join(idle)}" if idle else ""
+    return replace(view, streaming=not idle, problem=problem)
 
 
 def _as_copy(own: Side, record: Record, view: MoveView) -> MoveView:
@@ -46,7 +47,8 @@ def _as_copy(own: Side, record: Record, view: MoveView) -> MoveView:
             lags.append(slot.lag_bytes or 0)
             seconds.append(slot.lag_seconds or 0)
             # An idle source sends nothing for a long time.
-            seconds += [subscription.behind] * (lags[-1] > 2**20)
+            if lags[-1] > 2**20:
+                seconds.append(subscription.behind)
     return replace(view, streaming=True, lag_bytes=max(lags), lag_seconds=max(seconds))
 
 

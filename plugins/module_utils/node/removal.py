@@ -237,22 +237,27 @@ class Removal:
 
     def clear_host(self, vips: Sequence[str], duties: Duties) -> None:
         """Stop the rest. A witness or a repository host keeps what it runs for other clusters."""
-        node, zookeeper = duties.node, duties.zookeeper
         for unit in (f"pgha-backup-{self.cluster}", f"pgha-backup-{self.cluster}{SECOND}"):
             timers = [f"{unit}-{job}.timer" for job in ("full", "incremental", "verify", "check")]
             self._disable([*(timer for timer in timers if (UNITS / timer).exists()), f"{unit}-server"])
         self._disable([f"pgha-relay-{self.cluster}", f"pgha-etcd-{self.cluster}"])
         self._stop_users_of_secrets(duties)
-        self._disable([*ON_NODES * node, *["pgha-zookeeper"] * zookeeper])
+        if duties.node:
+            self._disable(ON_NODES)
+        if duties.zookeeper:
+            self._disable(["pgha-zookeeper"])
         for vip in vips:
             if self.runner(["ip", "-oneline", "address", "show", "to", vip], timeout=10).stdout:
                 self._run("ip", "address", "flush", "to", vip)
                 self.done.append(f"removed the VIP {vip}")
         self.delete_secrets(duties)
-        self._set_aside(map(Path, [*MANAGER_STATE * node, *["/var/lib/pgha-zookeeper"] * zookeeper]))
+        if duties.node:
+            self._set_aside(map(Path, MANAGER_STATE))
+        if duties.zookeeper:
+            self._set_aside([Path("/var/lib/pgha-zookeeper")])
         self._set_aside([Path(f"/var/lib/pgha-etcd-{self.cluster}")])
         self._delete([Path(f"/var/lib/pgha-deploy-{self.cluster}.json")])
-        if node:
+        if duties.node:
             # pgha-guard would restore its record from the copy in /run, and pgha-disk-watch would take a new disk
             # without this node's key for a fencing.
             self._delete(map(Path, ("/etc/apt/apt.conf.d/52pgha", "/run/pgha-guard", "/run/pgha-disk-watch")))

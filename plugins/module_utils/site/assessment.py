@@ -54,7 +54,7 @@ def _refusal(config: SiteConfig, answers: Sequence[Answer], local: Local, why: s
     if sign := source_stop.sign_of_life(config, answers, local.sender):
         step = f"fix that. The source is up: {sign}."
     else:
-        step = f"{source_stop.PROVE_IT} " * (config.peer.kind == POSTGRESQL)
+        step = f"{source_stop.PROVE_IT} " if config.peer.kind == POSTGRESQL else ""
         step += f"{received.last_commit(config)} If {config.peer.name} is down and stays down, and you accept the "
         step += f"loss of later commits, add -e pgha_accept={','.join(DISASTER)}."
     return PghaError(f"A planned promotion is refused: {why}.", next_step=f"{step} {UNCHANGED}")
@@ -85,8 +85,10 @@ def of_follower(
     if accepts_loss(accept):
         refuse_living(config, answers, local.sender)
         end, host = protocol.furthest(answers, local.system_identifier)
-        more = [f"{host} is a standby with WAL up to {Lsn(end)}, which is fetched first."] * (end > local.received)
-        return [received.last_commit(config), *more, f"Later commits of {peer.name} are lost."]
+        lines = [received.last_commit(config)]
+        if end > local.received:
+            lines.append(f"{host} is a standby with WAL up to {Lsn(end)}, which is fetched first.")
+        return [*lines, f"Later commits of {peer.name} are lost."]
     if why := _planned_blocker(config, answers, local, control_data):
         raise _refusal(config, answers, local, why)
     writable = protocol.primary_of(answers)

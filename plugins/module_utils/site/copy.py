@@ -129,7 +129,8 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
     }
     done = standby.work(given, check_mode=False, log=lambda _line: None)
     kept = done.get("diverged_wal") or done.get("moved_aside")
-    return f"{done['decision']}: {done['reason']}" + f"; what it had is kept in {kept}" * bool(kept)
+    line = f"{done['decision']}: {done['reason']}"
+    return f"{line}; what it had is kept in {kept}" if kept else line
 
 
 def _shut_down_cleanly(config: SiteConfig, server: Standby) -> None:

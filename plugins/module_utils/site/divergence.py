@@ -67,9 +67,9 @@ class Divergence:
     def describe(self, holder: str, other: str, position: int, next_xid: int) -> str:
         """Describe both sides, given the state of the other one's primary."""
         own = "" if isinstance(self.commits, Unknown) else f"{self.commits} commits in "
-        last = f", the last at {datetime.fromtimestamp(self.last_at, UTC):%F %T} UTC" * bool(self.last_at)
+        last = f", the last at {datetime.fromtimestamp(self.last_at, UTC):%F %T} UTC" if self.last_at else ""
         since = max((next_xid - self.first_xid + 2**31) % 2**32 - 2**31, 0)
-        theirs = f"about {since} transactions in " * bool(self.first_xid)
+        theirs = f"about {since} transactions in " if self.first_xid else ""
         return (
             f"the sites have diverged at {self.point}: only {holder} has {own}{self.size} bytes of WAL{last}; "
             f"only {other} has {theirs}{max(position - self.point.value, 0)} bytes of WAL, and it accepts writes"

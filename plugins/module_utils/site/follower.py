@@ -162,7 +162,7 @@ class Follower:
         if config.apply_delay_seconds and idle and self._schedule.due("start"):
             self._compare(state, primary, local)
             if self._divergence is None:
-                standby.receiver.start(standby.stream_login(primary.host), config.slot * primary.bounded)
+                standby.receiver.start(standby.stream_login(primary.host), config.slot if primary.bounded else "")
 
     def _from_servers(
         self, state: SiteState, local: Local | None, answers: Sequence[Answer], identifier: str

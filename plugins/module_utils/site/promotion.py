@@ -82,6 +82,11 @@ class Promotion:
         local = self.local()
         return assessment.of_follower(self.config, self.survey.answers(), local, accept, self.control_data)
 
+    def _not_streaming(self) -> str:
+        if self.standby.receiver.runs() or not self.local().streaming:
+            return "PostgreSQL does not stream yet"
+        return ""
+
     def _wait(self, blocker: Callable[[], str], seconds: float, *, begun: bool = False) -> None:
         """Wait until there is no blocker. The time starts again whenever its text changes."""
         last, since = "", time.monotonic()
@@ -112,10 +117,7 @@ class Promotion:
                     self.progress(f"checkpoint on {primary.host}")
                     gateway.checkpoint({**peer.login(primary.host), "user": peer.catalog_user})
         if primary:
-            self._wait(
-                lambda: "PostgreSQL does not stream yet" * (self.standby.receiver.runs() or not self.local().streaming),
-                STALLED_SECONDS,
-            )
+            self._wait(self._not_streaming, STALLED_SECONDS)
         self.standby.link.ask("CHECKPOINT", seconds=gateway.CHECKPOINT_SECONDS)
 
     def _release(self, hosts: Sequence[str]) -> None:
@@ -141,8 +143,10 @@ class Promotion:
     def _take_over(self, obstacle: Callable[[Sequence[Answer], str], str]) -> Sequence[Answer]:
         """Release the standbys first, so that none takes over from the primary."""
         name, answers = self.config.peer.name, self.survey.answers()
-        if why := obstacle(answers, name) or "the playbook was interrupted" * (not self.attended()):
+        if why := obstacle(answers, name):
             raise PghaError(f"Not promoted: {why}.", next_step=AGAIN)
+        if not self.attended():
+            raise PghaError("Not promoted: the playbook was interrupted.", next_step=AGAIN)
         for primaries in (False, True):
             if hosts := [one.host for one in answers if one.primary == primaries and not one.released]:
                 self._release(hosts)
@@ -157,7 +161,7 @@ class Promotion:
             return "" if shutdown.watch(self.local().sender, self.survey.answers()) else STOP_THE_SOURCE
 
         self._wait(running, OPERATOR_SECONDS)
-        self._wait(lambda: "the stream has not ended" * self.local().streaming, STALLED_SECONDS)
+        self._wait(lambda: "the stream has not ended" if self.local().streaming else "", STALLED_SECONDS)
 
     def _fetch_the_rest(self, identifier: str) -> list[str]:
         """After a disaster, take what a surviving standby or the repository has; return what that has left behind."""
@@ -190,7 +194,9 @@ class Promotion:
             standby.configure(state)
         # If both clusters are promoted at once, at least one sees that the other is no longer released.
         announced = str(standby.announcement(state))
-        self._wait(lambda: "PostgreSQL has not reloaded" * (self.local().announced != announced), STALLED_SECONDS)
+        self._wait(
+            lambda: "" if self.local().announced == announced else "PostgreSQL has not reloaded", STALLED_SECONDS
+        )
         if not isinstance(wal := received.measure(config), Unknown):
             # The end of recovery replays the rest.
             with contextlib.suppress(StalledError):
@@ -242,13 +248,18 @@ class Promotion:
         answers = self.survey.answers() if accepts_loss(accept) else self._take_over(protocol.incomplete)
         with config.locked():
             self._finish(wal, *(answer.term for answer in answers), lossless=False)
-        step = f"Run rebuild_standby.yml on {config.peer.name}, which moves its data aside, and lets it follow."
-        return [received.last_commit(config), *[step] * (config.peer.kind == CLUSTER)]
+        lines = [received.last_commit(config)]
+        if config.peer.kind == CLUSTER:
+            lines.append(
+                f"Run rebuild_standby.yml on {config.peer.name}, which moves its data aside, and lets it follow."
+            )
+        return lines
 
     def run(self, accept: Collection[str]) -> list[str]:
         """Promote the node, or complete its promotion; return what was done."""
         config, lines, keeps = self.config, [], KEEP_THIS_SITE in accept
-        if config.state().phase in (Phase.FOLLOWING, Phase.PROMOTING, *[Phase.SUPERSEDED] * keeps):
+        phase = config.state().phase
+        if phase in (Phase.FOLLOWING, Phase.PROMOTING) or (keeps and phase is Phase.SUPERSEDED):
             try:
                 # The last line of an abandoned run asks the operator to stop the source.
                 self.progress("checking the source")

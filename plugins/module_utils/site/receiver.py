@@ -85,7 +85,9 @@ class Receiver:
                 partial.touch(0o600)
         login = {**login, **KEEPALIVE, "options": f"{options(pinned())} {login['options']}"}
         argv = [config.instance.program("pg_receivewal"), "--directory=.", f"--dbname={connection_string(login)}"]
-        argv += ["--no-loop", "--no-password", "--synchronous", "--status-interval=3", *[f"--slot={slot}"] * bool(slot)]
+        argv += ["--no-loop", "--no-password", "--synchronous", "--status-interval=3"]
+        if slot:
+            argv.append(f"--slot={slot}")
         owner = pwd.getpwnam(config.instance.owner)
         user: dict[str, Any] = {"user": owner.pw_uid, "group": owner.pw_gid, "extra_groups": []}
         # PostgreSQL's user can replace the file with a link.

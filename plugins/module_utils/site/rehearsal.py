@@ -99,7 +99,8 @@ class Rehearsal:
             record = replace(record, databases=self._check(), notes=text_of(config.file(DISABLED)).splitlines())
             record = replace(record, takeover_seconds=round(time.monotonic() - began, 1))
         except PghaError as error:
-            record = replace(record, problem=f"{error.message} {brief(error) * bool(error.said)}".strip())
+            problem = f"{error.message} {brief(error)}" if error.said else error.message
+            record = replace(record, problem=problem.strip())
         self._store(record)
         return record
 

@@ -41,7 +41,7 @@ class Repository(PgBackRest):
 
     def _as_owner(self, argv: Sequence[str], *, timeout: float, **_more: Any) -> Completed:
         """Root may be denied a mounted repository, and must leave no file that postgres cannot write."""
-        switch = ["runuser", "-u", self._config.instance.owner, "--"] * (os.geteuid() == 0)
+        switch = ["runuser", "-u", self._config.instance.owner, "--"] if os.geteuid() == 0 else []
         return run([*switch, *argv], timeout=timeout)
 
     def current(self) -> Catalog:

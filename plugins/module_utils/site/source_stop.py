@@ -115,7 +115,9 @@ class Shutdown:
         if control.state is not State.PRIMARY_STOPPED:
             return f"pgha_source_control_data has the state `{control.state.value}`, and not `shut down`"
         theirs = Position(control.timeline, control.checkpoint_lsn)
-        return f"the source's last checkpoint is at {theirs}, and this node's at {checkpoint}" * (theirs != checkpoint)
+        if theirs != checkpoint:
+            return f"the source's last checkpoint is at {theirs}, and this node's at {checkpoint}"
+        return ""
 
     def unproven(self, wal: Extent) -> str:
         """Return why this WAL may not be all that the source wrote; empty if it is."""
@@ -128,4 +130,6 @@ class Shutdown:
             return self._contradicted(Position(wal.history.timeline, checkpoint))
         if isinstance(self._primary, Unknown):
             return self._primary.reason
-        return f"the source has run after its shutdown at {checkpoint}" * (checkpoint.value < self._primary.position)
+        if checkpoint.value < self._primary.position:
+            return f"the source has run after its shutdown at {checkpoint}"
+        return ""

@@ -133,7 +133,7 @@ class Standby:
             "data_directory": config.instance.data_directory,
             "ident_file": str(ident if ident.exists() else config.data / "pg_ident.conf"),
             "pgha.site": str(self.announcement(state)),
-            "recovery_min_apply_delay": f"{config.apply_delay_seconds * (state.phase is Phase.FOLLOWING)}s",
+            "recovery_min_apply_delay": f"{config.apply_delay_seconds if state.phase is Phase.FOLLOWING else 0}s",
             "synchronous_standby_names": "",
             # A report on this site must not bloat the source.
             "hot_standby_feedback": "off",
@@ -165,7 +165,7 @@ class Standby:
         config, own = self._config, self._config.file("upstream.conf")
         changed = write(self.conf, auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)}))
         wanted = connection_string(self.stream_login(upstream)) if upstream else ""
-        if upstream is not None and set_upstream(own, wanted, config.slot * slot):
+        if upstream is not None and set_upstream(own, wanted, config.slot if slot else ""):
             changed = True
             self.receiver.stop()
         if changed:
@@ -260,8 +260,11 @@ class Standby:
         settings = {"restore_command": "/bin/false", "recovery_target_timeline": state.timeline, **further}
         argv = self.single_user("postgres", **settings)
         role = quoted(config.peer.user)
-        comment = f"COMMENT ON ROLE {role} IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
-        script = comment + subscriptions.SCRIPT * (not state.lossless)
+        script = ""
+        if config.peer.kind == CLUSTER:
+            script += f"COMMENT ON ROLE {role} IS '{term_comment(state.term)}'\n"
+        if not state.lossless:
+            script += subscriptions.SCRIPT
         # After a crash just behind the rollback of a new unlogged table, only PostgreSQL's second recovery succeeds.
         for _attempt in range(2):
             if (done := self._run(argv, timeout=LONG_SECONDS, stdin=script)).rc == 0:

@@ -43,7 +43,7 @@ class Takeover:
 
     def report(self, about: Mapping[str, Any]) -> dict[str, Any]:
         """Return the content of the JSON file."""
-        problems = [self.problem] * bool(self.problem)
+        problems = [self.problem] if self.problem else []
         return {**about, "passed": not problems, "problems": problems, "faults": [], "takeover": asdict(self)}
 
     @property
@@ -57,18 +57,20 @@ class Takeover:
             return "not measured" if value is None else f"{value} {unit}"
 
         back = f"{shown(self.return_seconds, 's')} ({self.returned_by})"
-        return [
+        rows = [
             ("Replay lag", f"{shown(self.lag_bytes, 'bytes')}, {shown(self.lag_seconds, 's')}"),
             ("Received", self.last_commit or "unknown"),
             ("Time until it had committed", shown(self.takeover_seconds, "s")),
             ("Databases written", ", ".join(self.databases) or "none"),
             ("Time until it followed again", "run drill.yml again, without pgha_drill_hold" if self.socket else back),
-            *[("Connect through localhost:6543", f"ssh -N -L 6543:{self.socket} {self.node}")] * bool(self.socket),
         ]
+        if self.socket:
+            rows.append(("Connect through localhost:6543", f"ssh -N -L 6543:{self.socket} {self.node}"))
+        return rows
 
     def lines(self) -> list[str]:
         """Return the text."""
-        notes = ["A forced promotion would also report:", *self.notes] * bool(self.notes)
+        notes = ["A forced promotion would also report:", *self.notes] if self.notes else []
         return [self._headline, "", *(f"{name}: {value}" for name, value in self._rows), *notes]
 
     def as_html(self, about: Mapping[str, Any]) -> str:

@@ -190,7 +190,9 @@ def check(config: SiteConfig, progress: Callable[[str], None], *, accept: bool, 
     _store(config, record)
     if failures and record.enforced:
         raise PghaError(_refusal(config, failures), next_step=f"use the source's operating system; or {ACCEPT}")
-    return warnings + [f"{_refusal(config, failures)}\nIt is not promoted unless you {ACCEPT}."] * bool(failures)
+    if failures:
+        return [*warnings, f"{_refusal(config, failures)}\nIt is not promoted unless you {ACCEPT}."]
+    return warnings
 
 
 def before_promotion(config: SiteConfig, accept: Collection[str]) -> list[str]:

@@ -108,7 +108,8 @@ def analyze(instance: Instance, rough: bool) -> list[str]:
         if rough:
             return []
         argv.append("--missing-stats-only")
-    environment["PGOPTIONS"] += " -c default_statistics_target=1" * rough
+    if rough:
+        environment["PGOPTIONS"] += " -c default_statistics_target=1"
     done = run(argv, timeout=ANALYZE_SECONDS, env=environment)
     said = done.stderr if done.rc != 0 else _analyze_partitioned(instance, environment)
     if done.rc != 0 or said:

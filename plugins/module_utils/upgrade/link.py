@@ -58,7 +58,10 @@ def _initdb(upgrade: Upgrade) -> None:
         shutil.rmtree(upgrade.staging)
     argv = [upgrade.new.program("initdb"), f"--pgdata={upgrade.staging}", "--no-sync", "--auth=peer", "--locale=C"]
     argv += ["--encoding=UTF8", f"--wal-segsize={control.segment_bytes // 2**20}"]
-    argv += ["--data-checksums"] if control.checksums else ["--no-data-checksums"] * (upgrade.new.version >= 18)
+    if control.checksums:
+        argv.append("--data-checksums")
+    elif upgrade.new.version >= 18:
+        argv.append("--no-data-checksums")
     output_of(argv, "initdb of the new version failed.", timeout=UPGRADE_SECONDS)
 
 

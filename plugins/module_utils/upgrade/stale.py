@@ -144,7 +144,8 @@ def plan(login: Mapping[str, Any], new: int) -> list[str]:
     ):
         if chosen := [repair for repair in repairs if repair.blocks == blocks]:
             names = ", ".join(f"{repair.name} in {repair.database}" for repair in chosen[-10:])
-            more, size = f" and {len(chosen) - 10} more" * (len(chosen) > 10), sum(repair.size for repair in chosen)
+            more = f" and {len(chosen) - 10} more" if len(chosen) > 10 else ""
+            size = sum(repair.size for repair in chosen)
             lines.append(f"{what.format(new)}: {names}{more} ({size // 2**20} MB).")
     return lines + _left_to_the_operator(login, new)
 

@@ -144,7 +144,9 @@ class Node:
         failures = []
         if self.role == PRIMARY and not pgdata.in_use(self.upgrade.new.data):
             failures = as_owner(stale.before_clients, self.upgrade, self.slots)
-        argv = ["systemctl", "restart", "--no-block", "pgha-observer.service", *["pgha-agent.service"] * self.agent]
+        argv = ["systemctl", "restart", "--no-block", "pgha-observer.service"]
+        if self.agent:
+            argv.append("pgha-agent.service")
         output_of(argv, "The services did not restart.", timeout=START_SECONDS)
         self._start(self.upgrade.new)
         if self.role == PRIMARY:

@@ -88,11 +88,10 @@ USABLE = (
 
 def defects(ask: Ask, job: str, role: str) -> list[str]:
     """Return what keeps a role from doing its job."""
-    checks = [
-        *USABLE,
-        *[("rolreplication", "lacks the attribute REPLICATION")] * (job in REPLICATING),
-        *((grant.effective, f"lacks {grant}") for grant in GRANTS[job]),
-    ]
+    checks = [*USABLE]
+    if job in REPLICATING:
+        checks.append(("rolreplication", "lacks the attribute REPLICATION"))
+    checks += [(grant.effective, f"lacks {grant}") for grant in GRANTS[job]]
     rows = ask(f"SELECT {', '.join(holds for holds, _text in checks)} FROM pg_roles WHERE rolname = %s", (role,))
     if not rows:
         return ["does not exist"]

@@ -96,7 +96,8 @@ class Verification:
         )
         argv = ["setpriv", "--pdeathsig", "TERM", str(self.binaries / "pg_basebackup"), f"--dbname={source}"]
         argv += ["--target=blackhole", "--wal-method=none", "--checkpoint=fast", "--no-manifest", "--progress"]
-        argv += [f"--max-rate={self.rate}k"] * bool(self.rate)
+        if self.rate:
+            argv.append(f"--max-rate={self.rate}k")
         said, bad, read_all = "", dict[str, str](), False
         with subprocess.Popen(
             argv,
@@ -160,7 +161,8 @@ class Verification:
                         if getattr(error.__cause__, "pgcode", None) not in DAMAGE:
                             self.unchecked.append(f"{name} in the database {database}: {found}")
                             found = ""
-                    self.damage += [f"{name} in the database {database}: {found}"] * bool(found)
+                    if found:
+                        self.damage.append(f"{name} in the database {database}: {found}")
                     pending.pop()
                     reconnect, failures = failures > 0, 0
                     if reconnect:

@@ -58,7 +58,7 @@ def inaccessible(data: Path, owner: str) -> list[Path]:
     if not pgdata.has_data(data):
         return []
     version, user = pgdata.data_version(data), pwd.getpwnam(owner)
-    tops = [data, *[data / "pg_wal"] * (data / "pg_wal").is_symlink()]
+    tops = [data, data / "pg_wal"] if (data / "pg_wal").is_symlink() else [data]
     tops += [live for target in links(data).values() for live in pgdata.version_directories(target, version)]
     found = (path for top in tops for path in _walk(top, user) if path.name != "lost+found")
     return list(itertools.islice(found, MOST_NAMED))
