@@ -14,11 +14,12 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
-from ..model.move import COPY_AGAIN
-from . import end, follow, rehearsal, shared_objects, switch
-from .follow import Job
+from ..common.text.sql import quoted
+from ..model.move import COPY_AGAIN, ROLE
+from . import follow, gate, rehearsal, shared_objects, stream, switch
+from .follow import UNFINISHED, Job, drop_database
 from .obstacles import Obstacle
-from .side import Side, publisher_first
+from .side import Say, Side, publisher_first
 
 UNPROTECTED, PEER_DOWN = "unprotected", "source_down"
 
@@ -33,6 +34,37 @@ def weaknesses(status: Mapping[str, Any]) -> Iterator[Obstacle]:
     for finding in status["findings"]:
         if finding["severity"] != "warning" and finding["code"] not in ("source_not_streaming", "promotion_incomplete"):
             yield Obstacle(f"the status of {name} says: {finding['message']}", UNPROTECTED)
+
+
+def _retire(side: Side, database: str, say: Say) -> None:
+    """Without its gate, a client that was left running would write to it."""
+    alter = f"ALTER DATABASE {quoted(database)}"
+    side.ask(f"{alter} SET default_transaction_read_only = on; {alter} ALLOW_CONNECTIONS true")
+    side.session(database)
+    side.ask(f"{alter} ALLOW_CONNECTIONS false")
+    gate.end_sessions(side, database)
+    stream.unsubscribe(side, database)
+    gate.remove(side, database, say)
+    side.ask(f"{alter} RESET default_transaction_read_only")
+
+
+def clean(side: Side, say: Say) -> None:
+    """Remove everything but the role."""
+    record = side.record
+    for database in side.moved():
+        if record.writable:
+            stream.unsubscribe(side, database)
+            gate.remove(side, database, say)
+        else:
+            _retire(side, database, say)
+        stream.drop_slots(side, database, record.partner)
+    drop_database(side, UNFINISHED)
+
+
+def _drop_role(side: Side) -> None:
+    """Drop it, and with it the record. A session cannot drop its own user."""
+    [first] = side.column("SELECT oid::regrole::text FROM pg_authid WHERE oid = 10")
+    side.ask(f"SET SESSION AUTHORIZATION {first}; DROP ROLE IF EXISTS {ROLE}")
 
 
 @dataclass(frozen=True)
@@ -154,10 +186,10 @@ class Move:
             for side in sorted((side for side in sides if records[side].term), key=lambda side: side.record.writable):
                 if side.record.writable:
                     switch.reopen(side)
-                end.clean(side, say)
+                clean(side, say)
             if records[own].term:
                 own.note(ended=True)
             for side in sides:
-                end.drop_role(side)
+                _drop_role(side)
             after = "Remove pgha_standby_of or pgha_standby_cluster from the inventory, and deploy."
             return {"changed": changed, "lines": [*lines, after]}

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import logging
 import math
@@ -30,7 +31,6 @@ from ..runtime.site_state import Phase, SiteState
 from . import divergence, protocol, received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .divergence import Divergence
-from .lag import Lag
 from .protocol import Answer
 from .repository import Repository
 from .standby import Local, Standby
@@ -51,6 +51,8 @@ DIVERGED = "it has WAL that the source's primary lacks"
 HOLDS_BACK = ("RecoveryApplyDelay", "RecoveryPause")
 NEEDS_WAL = ("RecoveryRetrieveRetryInterval", "RecoveryWalStream")
 """Wait events of the startup process."""
+MAX_SAMPLES = 100_000
+"""Every second one is dropped when there are more, as with an apply delay of days."""
 
 
 class Schedule:
@@ -69,6 +71,27 @@ class Schedule:
     def hasten(self, *jobs: str) -> None:
         """Make jobs due."""
         self._last |= dict.fromkeys(jobs, -math.inf)
+
+
+class Lag:
+    """Remembers where the source's WAL has ended at each poll."""
+
+    def __init__(self) -> None:
+        self._samples: collections.deque[tuple[float, int]] = collections.deque()
+
+    def note(self, now: float, position: int) -> None:
+        """Add the source's position. After a failover or a restore it may be lower than before."""
+        while self._samples and self._samples[-1][1] >= position:
+            self._samples.pop()
+        self._samples.append((now, position))
+        if len(self._samples) > MAX_SAMPLES:
+            self._samples = collections.deque(list(self._samples)[::2])
+
+    def seconds(self, now: float, replayed: int) -> float | None:
+        """Return how long ago the source was last known to have no more than this; None if it never was."""
+        while len(self._samples) > 1 and self._samples[1][1] <= replayed:
+            self._samples.popleft()
+        return now - self._samples[0][0] if self._samples and self._samples[0][1] <= replayed else None
 
 
 class Follower:

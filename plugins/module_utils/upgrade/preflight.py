@@ -8,7 +8,9 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import re
 import shutil
+import tempfile
 from collections.abc import Iterable
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -18,12 +20,14 @@ from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.system.users import OWNER, as_owner
 from ..postgres import pgdata
+from ..postgres.config import auto_conf
 from ..postgres.instance import Instance
 from ..postgres.wal import wal_directory
-from . import catalogs, link, stale, trial
+from . import catalogs, link, stale, switch
 from .places import Upgrade
 
 UNCHANGED = "The cluster is unchanged."
+PRELOADED = ("shared_preload_libraries", "session_preload_libraries", "local_preload_libraries")
 
 
 def running(deployed: Instance, new: Instance) -> dict[str, Any]:
@@ -71,6 +75,37 @@ def _refuse_layout(upgrade: Upgrade) -> None:
         )
 
 
+def _lacks(libraries: Path, name: str) -> bool:
+    path = libraries / name.strip().strip('"').replace("$libdir", str(libraries))
+    candidates = (path, libraries / "plugins" / path.name)
+    return not any(Path(f"{candidate}{suffix}").is_file() for candidate in candidates for suffix in ("", ".so"))
+
+
+def setting_obstacles(upgrade: Upgrade) -> list[str]:
+    """Return what would keep the new version from starting: settings, also from ALTER SYSTEM, and libraries."""
+    old, new = upgrade.old, upgrade.new
+    libraries = Path(run([new.program("pg_config"), "--pkglibdir"], timeout=20).stdout.strip())
+    with tempfile.TemporaryDirectory(prefix="pgha-") as name:
+        place = Path(name)
+        switch.copy_configuration(Upgrade(old, replace(new, config_directory=str(place / "config"))))
+        (place / "postgresql.auto.conf").write_text(upgrade.repoint(auto_conf.read(old.data)), encoding="utf-8")
+        argv = [new.program("postgres"), "-D", name, "-c", f"data_directory={name}"]
+        argv += ["-c", f"config_file={place}/config/postgresql.conf", "-C"]
+        found = []
+        for setting in PRELOADED:
+            done = run([*argv, setting], timeout=60)
+            if done.rc != 0:
+                said = done.stderr.replace(f"{place}/config", str(old.config)).replace(name, str(old.data))
+                return re.findall(r"(?m)LOG: +(.*)$", said) or [said.strip()]
+            wanted = filter(str.strip, done.stdout.split(","))
+            found += [
+                f"the library {library.strip()} in {setting} is missing"
+                for library in wanted
+                if _lacks(libraries, library)
+            ]
+    return found
+
+
 def check(upgrade: Upgrade, role: str, extensions: Iterable[str], *, accept_collations: bool) -> list[str]:
     """Check one node, on the primary with pg_upgrade; return the warnings."""
     new = upgrade.new
@@ -80,7 +115,7 @@ def check(upgrade: Upgrade, role: str, extensions: Iterable[str], *, accept_coll
             f"{new.config} holds the configuration of another instance. {UNCHANGED}",
             next_step="move it away; or, if you have set postgresql_config_directory, give the new version its own",
         )
-    if obstacles := as_owner(trial.obstacles, upgrade):
+    if obstacles := as_owner(setting_obstacles, upgrade):
         raise PghaError(
             f"PostgreSQL {new.version} would not start on this node: {'; '.join(obstacles)}. {UNCHANGED}",
             next_step="install the library, or remove the setting from the inventory or with ALTER SYSTEM RESET",

@@ -9,7 +9,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.move import Mov
 from ansible_collections.pgha.cluster.plugins.module_utils.move import (
     contents,
     definitions,
-    end,
     follow,
     gate,
     obstacles,
@@ -196,7 +195,7 @@ def test_the_promotion_completes_what_is_not_replicated(pair):
 
 def test_the_end_leaves_nothing_but_a_closed_copy(pair):
     with pair.sides() as (old, _new):
-        end.clean(old, print)
+        run.clean(old, print)
     # That was the first half of an interrupted run.
     pair.move().end()
     assert "not currently accepting connections" in error_of(pair.old, "SELECT")

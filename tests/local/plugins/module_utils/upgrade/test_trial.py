@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link, trial
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link, preflight
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
@@ -25,11 +25,13 @@ def test_a_setting_or_library_that_the_new_version_lacks_is_found_beforehand():
     with local_postgres() as server:
         upgrade, altered = upgrade_of(server), server.data / "postgresql.auto.conf"
         altered.write_text("shared_preload_libraries = 'auto_explain, $libdir/pg_stat_statements'\n")
-        assert as_owner(trial.obstacles, upgrade) == []
+        assert as_owner(preflight.setting_obstacles, upgrade) == []
         altered.write_text("shared_preload_libraries = 'auto_explain, gone'\n")
-        assert as_owner(trial.obstacles, upgrade) == ["the library gone in shared_preload_libraries is missing"]
+        assert as_owner(preflight.setting_obstacles, upgrade) == [
+            "the library gone in shared_preload_libraries is missing"
+        ]
         altered.write_text("stats_temp_directory = 'x'\n")
-        (found,) = as_owner(trial.obstacles, upgrade)
+        (found,) = as_owner(preflight.setting_obstacles, upgrade)
         assert f'"stats_temp_directory" in file "{altered}"' in found
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, Position, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.site import protocol
-from ansible_collections.pgha.cluster.plugins.module_utils.site.lag import Lag
+from ansible_collections.pgha.cluster.plugins.module_utils.site.follower import Lag
 from ansible_collections.pgha.cluster.plugins.module_utils.site.protocol import Announcement, Answer
 
 
