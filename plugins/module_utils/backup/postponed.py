@@ -19,7 +19,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..common.text.sql import literal
-from ..postgres.config.configured import OF_ROLE
+from ..postgres.config.result_settings import OF_VALUES, of_role
 from .database import Database
 from .selection import Object, said
 
@@ -30,12 +30,7 @@ FROM pg_settings AS s
 WHERE lower(name) IN ('timezone', 'datestyle', 'intervalstyle', 'extra_float_digits', 'bytea_output', 'search_path')
 """
 """Those that change a result, and that our sessions pin or that the role postgres may have set."""
-OWN_SETTINGS = f"""
-SELECT lower(name), value FROM {OF_ROLE.format(role="%s")}
-WHERE name ~* '^(lc_(monetary|numeric|time)|default_text_search_config|timezone.*|(date|interval)style|xmlbinary|'
-    'extra_float_digits|bytea_output|search_path|.*[.].*)$'
-ORDER BY rank
-"""
+OWN_SETTINGS = f"SELECT name, value FROM {of_role('%s', OF_VALUES)} ORDER BY rank"
 PARENTS = "SELECT inhrelid, inhparent, inhparent::regclass::text FROM pg_inherits ORDER BY inhseqno"
 COLUMNS = """
 SELECT attrelid, attrelid::regclass::text, attname::text, attislocal

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 
 from ..common.errors import PghaError
 from ..common.text.sql import plain
-from ..postgres.config.configured import OF_ROLE
+from ..postgres.config.result_settings import of_role
 from ..postgres.local.link import code_of
 from .gate import RELATIONS
 from .obstacles import Obstacle
@@ -71,9 +71,7 @@ SELECT name, (SELECT quote_ident(relname) FROM pg_class WHERE oid = relation),
 FROM found JOIN ({RELATIONS}) AS r ON r.oid = relation WHERE relkind = 'r' AND relpersistence = 'p' AND NOT added
 ORDER BY 1, what"""
 """Each table, its bare name and a made-up row; then an object, and the condition under which a row breaks it."""
-DATABASE_SETTINGS = f"""
-SELECT set_config(name, value, true) FROM {OF_ROLE.format(role=0)}
-WHERE name ~* '^timezone$|[.]' ORDER BY rank;"""
+DATABASE_SETTINGS = f"SELECT set_config(name, value, true) FROM {of_role('0', ['timezone'])} ORDER BY rank;"
 """Those that the apply worker has, and that a check may read."""
 AS_THE_COPY = f"SET TRANSACTION READ ONLY; SET LOCAL constraint_exclusion = off; {DATABASE_SETTINGS}"
 

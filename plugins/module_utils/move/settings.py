@@ -10,37 +10,31 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..postgres.config.configured import OF_ROLE
+from ..postgres.config import result_settings
+from ..postgres.config.result_settings import OF_STATEMENTS
 from .side import Side
 
-PROBES = {
+PROBES = {name: f"current_setting('{name}')" for name in OF_STATEMENTS} | {
     "timezone": "ARRAY(SELECT generate_series(timestamptz '1970-01-01 0:00Z', '2040-01-01 0:00Z', '240 hours'))::text",
     "lc_monetary": "(-1234567.5)::money::text",
     "lc_numeric": "to_char(-1234567.5, 'S9G999G999D9')",
     "lc_time": "to_char(date '2000-03-01', 'TMMonth TMMon TMDay TMDy')",
     "search_path": "replace(current_setting('search_path'), ' ', '')",
-    **{
-        name: f"current_setting('{name}')"
-        for name in (
-            *("datestyle", "intervalstyle", "timezone_abbreviations", "extra_float_digits", "bytea_output"),
-            *("xmlbinary", "xmloption", "default_text_search_config", "default_transaction_isolation"),
-            *("array_nulls", "transform_null_equals", "standard_conforming_strings"),
-        )
-    },
 }
 """Each with an expression that shows its effect, because UTC and Etc/UTC are no difference."""
 EFFECTIVE = f"""
 SELECT DISTINCT ON (lower(name)) lower(name), value, rank > 1 FROM (
     SELECT name, boot_val, 0, 0 FROM pg_settings WHERE name !~ '[.]'
     UNION ALL SELECT name, setting, 1, seqno FROM pg_file_settings WHERE applied
-    UNION ALL SELECT name, value, 2 + rank, 0 FROM {OF_ROLE.format(role="%s")}) AS given (name, value, rank, line)
-WHERE lower(name) = ANY (%s::text[]) OR name ~ '[.]'
+    UNION ALL SELECT name, value, 2 + rank, 0 FROM {result_settings.of_role("%s", OF_STATEMENTS)}
+) AS given (name, value, rank, line)
+WHERE {result_settings.is_among(OF_STATEMENTS)}
 ORDER BY lower(name), rank DESC, line DESC"""
 """Also the application's own settings, and whether the value is that of a role or database."""
 
 
 def _effective(side: Side, database: str, role: int) -> dict[str, tuple[str, bool]]:
-    rows = side.ask(EFFECTIVE, role, [*PROBES], database=database)
+    rows = side.ask(EFFECTIVE, role, database=database)
     return {name: (value, stored) for name, value, stored in rows}
 
 

@@ -13,13 +13,6 @@ import struct
 from pathlib import Path
 from typing import Any
 
-OF_ROLE = """(
-SELECT name, value, (setdatabase <> 0)::int + 2 * (setrole <> 0)::int AS rank
-FROM pg_db_role_setting, pg_options_to_table(setconfig) AS setting (name, value)
-WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) AND setrole IN (0, {role})
-) AS of_role"""
-"""What ALTER ROLE and ALTER DATABASE give the sessions of a role in this database. The highest rank wins: 0 is for all
-roles, 1 for the database, 2 for the role, and 3 for the role in the database."""
 CONFIGURED = """
 WITH files AS (
     SELECT DISTINCT ON (lower(name)) lower(name) AS name, setting AS value, sourcefile AS source,

@@ -16,17 +16,12 @@ from pathlib import Path
 
 from ...common.files import write_atomically
 from . import auto_conf, conf_lines
+from .result_settings import OF_SERVER
 
 FILE = "conf.d/00-pgha-inherited.conf"
 SAVED = "pgha-settings.conf"
 """In the data directory, because a backup holds nothing else. PostgreSQL does not read it."""
-NAMES = frozenset((
-    "array_nulls", "backslash_quote", "bytea_output", "client_encoding", "datestyle", "default_text_search_config",
-    "default_transaction_isolation", "extra_float_digits", "gin_fuzzy_search_limit", "intervalstyle",
-    "lo_compat_privileges", "lc_monetary", "lc_numeric", "lc_time", "row_security", "search_path",
-    "standard_conforming_strings", "timezone", "timezone_abbreviations", "transform_null_equals", "xmlbinary",
-    "xmloption",
-))  # fmt: skip
+NAMES = frozenset(OF_SERVER)
 _HEADER = "# From the server that this cluster has taken over. To change one, set it in pgha_postgresql_settings.\n"
 
 
