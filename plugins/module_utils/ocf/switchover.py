@@ -18,7 +18,6 @@ import time
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
@@ -29,6 +28,7 @@ from ..pacemaker.gateway import Gateway
 from ..pacemaker.maintenance import MaintenanceWindow
 from ..pacemaker.vips import Vip, interfaces, move, routes
 from ..postgres.gateway import Session
+from ..postgres.instance import Instance
 from ..postgres.local.processes import Processes
 from ..postgres.local.switchover import APPLICATION, Candidate, OldPrimary
 from ..postgres.pooler import Poolers
@@ -36,7 +36,6 @@ from . import operator, requests
 from .core.attributes import STATUS
 from .store import Store
 
-OWNER = "postgres"
 START_SECONDS = 60.0
 """How long each side waits for the other to start."""
 CATCH_UP_SECONDS, PAUSED_CATCH_UP_SECONDS = 30.0, 3.0
@@ -58,14 +57,11 @@ class Options:
     primary: str
     standby: str
     mode: str
-    data_directory: Path
-    bin_directory: Path
-    state_directory: Path
+    instance: Instance
     resource: str
     addresses: tuple[Vip, ...]
     maintenance_seconds: float
     timeout: float
-    socket: Mapping[str, Any]
     peer: Mapping[str, Any]
     poolers: Poolers
 
@@ -76,14 +72,11 @@ class Options:
             primary=given["primary"],
             standby=given["standby"],
             mode=given["mode"],
-            data_directory=Path(given["data_directory"]),
-            bin_directory=Path(given["bin_directory"]),
-            state_directory=Path(given["state_directory"]),
+            instance=Instance.of({**given, "resource_directory": given["state_directory"]}),
             resource=given["resource"],
             addresses=tuple(Vip(**one) for one in given["addresses"]),
             maintenance_seconds=float(given["rest"]),
             timeout=float(given["timeout"]),
-            socket={"host": given["socket_directory"], "port": given["port"], "user": OWNER},
             peer={
                 "host": given["peer_host"],
                 "port": given["port"],
@@ -134,7 +127,7 @@ def _refresh(store: Store) -> None:
 
 @contextmanager
 def _sessions(options: Options) -> Iterator[tuple[Session, Session]]:
-    with closing(Session(owner=OWNER, **options.socket)) as local, closing(Session(**options.peer)) as peer:
+    with closing(Session(**options.instance.owner_login())) as local, closing(Session(**options.peer)) as peer:
         yield local, peer
 
 
@@ -143,7 +136,7 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
     options = replace(options, poolers=options.poolers.checked())
     store, window = _store(), MaintenanceWindow(Gateway(run), run, options.resources)
     with _sessions(options) as (local, peer):
-        old_primary = OldPrimary(local, peer, options.standby, options.mode, options.data_directory)
+        old_primary = OldPrimary(local, peer, options.standby, options.mode, options.instance.data)
         clock = PhaseTimer()
         old_primary.check(CATCH_UP_SECONDS)
         old_primary.checkpoint(options.timeout)
@@ -227,9 +220,9 @@ def _not_promoted(options: Options) -> PghaError:
 
 def _remove_lock_if_clean(options: Options) -> None:
     """Remove PGSQL.lock after a shutdown. pgha-guard then decides whether this node can follow the next primary."""
-    processes = Processes(options.data_directory)
+    processes = Processes(options.instance.data)
     if processes.postmaster() is None and processes.was_shut_down():
-        (options.state_directory / "PGSQL.lock").unlink(missing_ok=True)
+        options.instance.lock.unlink(missing_ok=True)
 
 
 def _promote(store: Store, term: int) -> None:
@@ -246,7 +239,7 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     # Read before the primary can see this node, and therefore before it starts maintenance mode.
     before, places = window.stored_end(), routes(run, options.addresses)
     with _sessions(options) as (local, peer):
-        candidate = Candidate(local, options.data_directory, options.bin_directory, run)
+        candidate = Candidate(local, options.instance.data, options.instance.binaries, run)
         wait_until(
             candidate.old_primary_is_connected, time.monotonic() + START_SECONDS, f"{options.primary} is ready", 0.1
         )

@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import S
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, vips
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FakePacemaker, fixture
@@ -101,14 +102,11 @@ def options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, asked: list[str]) -
         primary="pm-t1",
         standby="pm-t2",
         mode="sync",
-        data_directory=tmp_path / "data",
-        bin_directory=Path("/bin"),
-        state_directory=tmp_path,
+        instance=Instance(str(tmp_path / "data"), "/bin", socket_directory="local", resource_directory=str(tmp_path)),
         resource="postgresql",
         addresses=(vips.Vip("write-address", "10.0.0.100", 24),),
         maintenance_seconds=60,
         timeout=60,
-        socket={"host": "local"},
         peer={"host": "peer"},
         poolers=Poolers(()),
     )
@@ -130,7 +128,7 @@ def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
 
     def pid(_directory: Path) -> int | None:
         given_up = any(argv[:3] == ["ip", "addr", "del"] for argv in cluster.calls)
-        seen.append((given_up, (options.state_directory / "PGSQL.lock").exists()))
+        seen.append((given_up, options.instance.lock.exists()))
         return 4711 if len(seen) < 4 else None
 
     monkeypatch.setattr(pgdata, "postmaster_pid", pid)
@@ -138,7 +136,7 @@ def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: False)
     phases = switchover.run_old_primary(options, cluster)
     assert seen == [(False, True), (True, True), (True, True), (True, True)]
-    assert not (options.state_directory / "PGSQL.lock").exists()
+    assert not options.instance.lock.exists()
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
@@ -288,7 +286,7 @@ def test_a_primary_whose_standby_dies_loses_its_lock_only_after_a_clean_shutdown
     monkeypatch.setattr("os.kill", lambda *_given: None)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
         switchover.run_old_primary(options, cluster)
-    assert (options.state_directory / "PGSQL.lock").exists() is not clean
+    assert options.instance.lock.exists() is not clean
     assert cluster.ran("crm_resource"), "the resources were not refreshed"
 
 
