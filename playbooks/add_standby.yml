@@ -24,7 +24,9 @@
         call: operations.add_standby.check
         with:
           target: "{{ pgha_config.target }}"
-          expected: "{{ pgha_config.expected }}"
+          witness: "{{ pgha_config.expected.vote }}"
+          fenced: "{{ pgha_config.expected.fenced }}"
+          accept_split_brain: "{{ pgha_config.expected.accept_split_brain }}"
       register: pgha_addition
 
     - name: Show the plan

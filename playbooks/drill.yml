@@ -93,16 +93,13 @@
       when: inventory_hostname != hostvars['localhost']['pgha_drill']['node'] | default('')
 
     - name: Take over in private
-      pgha.cluster._site:
-        state: "{{ 'held' if pgha_config.drill_hold else 'rehearsed' }}"
-        force: "{{ pgha_config.rebuild != 'cheapest' }}"
-        accept: "{{ pgha_config.accept }}"
-        token: "{{ now(utc=true).isoformat() }}"
+      pgha.cluster._node:
+        call: site.calls.rehearse
+        with:
+          hold: "{{ pgha_config.drill_hold }}"
+          force: "{{ pgha_config.rebuild != 'cheapest' }}"
+          accept: "{{ pgha_config.accept }}"
       register: __pgha_drill_site
-      # A failure has no such key.
-      until: __pgha_drill_site.finished | default(true)
-      retries: 1000000
-      delay: 0
 
     - name: Load the PostgreSQL paths of this platform
       ansible.builtin.include_role:
@@ -129,16 +126,18 @@
     - name: Run the faults
       block:
         - name: Wait until the cluster is steady
-          pgha.cluster.drill_wait:
-            until: redundant
-            steady: 0
-            timeout: 30
+          pgha.cluster._node:
+            call: drill.recovery.wait_for_redundancy
+            with:
+              steady: 0
+              timeout: 30
           register: __pgha_drill_roles
 
         - name: Create the scratch database
-          pgha.cluster.drill_database:
-            state: present
-            password: "{{ hostvars['localhost']['__pgha_drill_password'] }}"
+          pgha.cluster._node:
+            call: drill.database.create
+            with:
+              password: "{{ hostvars['localhost']['__pgha_drill_password'] }}"
 
         - name: Start the client
           ansible.builtin.import_tasks: tasks/drill_traffic.yml
@@ -178,13 +177,13 @@
       when: ansible_check_mode or 'node' in hostvars['localhost']['pgha_drill']
 
     - name: Read the events of the node
-      pgha.cluster.drill_wait:
-        until: now
+      pgha.cluster._node:
+        call: drill.recovery.read_events
       register: __pgha_drill_log
 
     - name: Drop the scratch database
-      pgha.cluster.drill_database:
-        state: absent
+      pgha.cluster._node:
+        call: drill.database.drop
 
 - name: Report the drill
   hosts: localhost

@@ -77,7 +77,7 @@
       ansible.builtin.file:
         path: "{{ item }}"
         state: absent
-      loop: ["{{ __pgha_move_ca_file }}", /var/run/postgresql/pgha-move.lock, /var/run/postgresql/pgha-move.follower]
+      loop: ["{{ __pgha_move_ca_file }}", "{{ __postgresql_socket_directory }}/pgha-move.lock", "{{ __postgresql_socket_directory }}/pgha-move.follower"]
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

@@ -16,7 +16,6 @@
   vars:
     __pgha_is_node: "{{ inventory_hostname in pgha_topology.database }}"
     __pgha_has_postgresql: "{{ __pgha_is_node and not pgha_config.service and ansible_facts['os_family'] == 'Debian' }}"
-    __pgha_devices: "{{ pgha_topology.fence_devices | rejectattr('server', 'eq', inventory_hostname) if __pgha_is_node else [] }}"
   tasks:
     - name: Probe the host, and note what prevents that
       any_errors_fatal: false
@@ -42,17 +41,18 @@
             __pgha_problems: "{{ __postgresql_problems if __pgha_has_postgresql else [] }}"
 
         - name: Probe the network and the system
-          pgha.cluster._preflight_info:
-            addresses: "{{ pgha_topology.addresses[inventory_hostname] }}"
-            ports: "{{ pgha_config.ports | selectattr('address') | rejectattr('host', 'eq', inventory_hostname) if __pgha_is_node else [] }}"
-            vips: "{{ pgha_config.vips if __pgha_is_node or inventory_hostname in pgha_topology.proxies else [] }}"
-            directories: >-
-              {{ ['/usr'] + ([postgresql_data_directory, postgresql_wal_directory] + postgresql_tablespace_directories) | select | list
-              if __pgha_has_postgresql else ['/usr'] }}
-            locales: "{{ [postgresql_locale] if __pgha_has_postgresql else [] }}"
-            database_locales: "{{ pgha_config.databases | map(attribute='locale', default='') | select if __pgha_is_node else [] }}"
-            fence_devices: "{{ __pgha_devices | map('combine', {'secrets': none}) }}"
-            fence_secrets: "{{ __pgha_devices | map(attribute='secrets', default={}) }}"
+          pgha.cluster._node:
+            call: stacks.probes.probe
+            with:
+              addresses: "{{ pgha_topology.addresses[inventory_hostname] }}"
+              ports: "{{ pgha_config.ports | selectattr('address') | rejectattr('host', 'eq', inventory_hostname) if __pgha_is_node else [] }}"
+              vips: "{{ pgha_config.vips if __pgha_is_node or inventory_hostname in pgha_topology.proxies else [] }}"
+              directories: >-
+                {{ ['/usr'] + ([postgresql_data_directory, postgresql_wal_directory] + postgresql_tablespace_directories) | select | list
+                if __pgha_has_postgresql else ['/usr'] }}
+              locales: "{{ [postgresql_locale] if __pgha_has_postgresql else [] }}"
+              database_locales: "{{ pgha_config.databases | map(attribute='locale', default='') | select if __pgha_is_node else [] }}"
+              fence_devices: "{{ pgha_topology.fence_devices | rejectattr('server', 'eq', inventory_hostname) if __pgha_is_node else [] }}"
           register: __pgha_probes
           when: ansible_facts['python']['version_info'] >= [3, 11]
       rescue:

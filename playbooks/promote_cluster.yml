@@ -41,10 +41,11 @@
       when: not pgha_restored
 
     - name: Check the source and the WAL that has arrived
-      pgha.cluster._site:
-        state: assessed
-        accept: "{{ pgha_config.accept }}"
-        control_data: "{{ __pgha_control_data }}"
+      pgha.cluster._node:
+        call: site.calls.assess
+        with:
+          accept: "{{ pgha_config.accept }}"
+          control_data: "{{ __pgha_control_data }}"
       register: __pgha_assessed
       when: __pgha_promotion.halt
 
@@ -80,39 +81,17 @@
       when: __pgha_promotion.halt
 
     - name: Take over from the source
-      pgha.cluster._site:
-        state: promoted
-        accept: "{{ pgha_config.accept }}"
-        control_data: "{{ __pgha_control_data }}"
-        token: "{{ now(utc=true).isoformat() }}"
+      pgha.cluster._node:
+        call: site.calls.promote
+        with:
+          accept: "{{ pgha_config.accept }}"
+          control_data: "{{ __pgha_control_data }}"
       register: __pgha_taken_over
-      # A failure has no such key.
-      until: __pgha_taken_over.finished | default(true) or __pgha_taken_over.awaits_operator
-      retries: 1000000
-      delay: 0
       when: pgha_restored and __pgha_promotion.promote
-
-    - name: Ask for the source to be stopped
-      ansible.builtin.debug:
-        msg:
-          - "Stop PostgreSQL on {{ pgha_config.peer.hosts | join(', ') }} now, with a fast shutdown, and keep it from starting."
-      when: __pgha_taken_over.awaits_operator | default(false)
-
-    - name: Take over once the source has stopped
-      pgha.cluster._site:
-        state: promoted
-        accept: "{{ pgha_config.accept }}"
-        control_data: "{{ __pgha_control_data }}"
-        token: "{{ now(utc=true).isoformat() }}"
-      register: __pgha_after_stop
-      until: __pgha_after_stop.finished | default(true)
-      retries: 1000000
-      delay: 0
-      when: __pgha_taken_over.awaits_operator | default(false)
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __pgha_after_stop.lines | default(__pgha_taken_over.lines) }}"
+        msg: "{{ __pgha_taken_over.lines }}"
       when: pgha_restored and __pgha_promotion.promote
 
     - name: Complete the start of the primary
@@ -164,8 +143,6 @@
       block:
         - name: Create the stanza
           ansible.builtin.import_tasks: tasks/stanza.yml
-          vars:
-            __pgha_stanza_state: present
 
         - name: Start the timers
           ansible.builtin.import_tasks: tasks/backup_timers.yml
@@ -176,8 +153,8 @@
             __pgha_backup_kind: full
 
     - name: Record that the promotion is complete
-      pgha.cluster._site:
-        state: managed
+      pgha.cluster._node:
+        call: site.calls.manage
       when: __pgha_is_node
 
 - name: Show the status

@@ -19,9 +19,8 @@
   ignore_unreachable: true
   tasks:
     - name: Look for the journal
-      ansible.builtin.stat:
-        path: /var/lib/pgha-removal
-        get_checksum: false
+      pgha.cluster._node:
+        call: node.removal_calls.was_interrupted
       register: __pgha_journal
 
 - name: Check that the cluster can be removed
@@ -36,8 +35,8 @@
         call: operations.remove_cluster.check
         with:
           begun: >-
-            {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.stat.exists', 'defined')
-            | selectattr('__pgha_journal.stat.exists') | map(attribute='inventory_hostname') }}
+            {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.interrupted', 'defined')
+            | selectattr('__pgha_journal.interrupted') | map(attribute='inventory_hostname') }}
           lost: "{{ pgha_config.lost }}"
           accept: "{{ pgha_config.accept }}"
       register: __pgha_dissolve
@@ -68,21 +67,20 @@
         tasks_from: platform
 
     - name: Stop the standbys for good
-      pgha.cluster._removal:
-        state: stopped
-        cluster: "{{ pgha_config.cluster_name }}"
-        postgres: "{{ __postgresql_instance }}"
+      pgha.cluster._node:
+        call: node.removal_calls.stop_standby
+        with:
+          cluster: "{{ pgha_config.cluster_name }}"
+          instance: "{{ __postgresql_instance }}"
       when: inventory_hostname != __pgha_plan.primary
 
-    # Asynchronous, so that PostgreSQL starts again even if the controller is lost.
     - name: Restart the primary under systemd
-      pgha.cluster._removal:
-        state: plain
-        cluster: "{{ pgha_config.cluster_name }}"
-        postgres: "{{ __postgresql_instance }}"
-        slots: "{{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '') }}"
-      async: 86400
-      poll: 2
+      pgha.cluster._node:
+        call: node.removal_calls.free_primary
+        with:
+          cluster: "{{ pgha_config.cluster_name }}"
+          instance: "{{ __postgresql_instance }}"
+          slots: "{{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '') }}"
       when: inventory_hostname == __pgha_plan.primary
 
 - name: Stop the remaining services
@@ -99,16 +97,18 @@
 
     # One node can always read the backups, because the secrets file may be lost.
     - name: Stop them, delete their secrets, and set the cluster manager's state aside
-      pgha.cluster._removal:
-        state: cleared
-        cluster: "{{ pgha_config.cluster_name }}"
-        node: "{{ inventory_hostname in pgha_topology.database }}"
-        vips: "{{ pgha_config.vips }}"
-        zookeeper: "{{ pgha_config.ports | selectattr('host', 'eq', inventory_hostname) | selectattr('service', 'eq', 'ZooKeeper') | list | length > 0 }}"
-        config: "{{ postgresql_config_directory | default(omit) }}"
-        password_file: "{{ postgresql_password_file | default(omit) }}"
-        stays_primary: "{{ inventory_hostname == __pgha_plan.primary }}"
-        reads_backups: "{{ inventory_hostname in [__pgha_plan.reads_backups, pgha_topology.backup] }}"
+      pgha.cluster._node:
+        call: node.removal_calls.clear_host
+        with:
+          cluster: "{{ pgha_config.cluster_name }}"
+          vips: "{{ pgha_config.vips }}"
+          duties:
+            node: "{{ inventory_hostname in pgha_topology.database }}"
+            zookeeper: "{{ 'ZooKeeper' in pgha_config.ports | selectattr('host', 'eq', inventory_hostname) | map(attribute='service') }}"
+            config: "{{ postgresql_config_directory | default(omit) }}"
+            password_file: "{{ postgresql_password_file | default(omit) }}"
+            stays_primary: "{{ inventory_hostname == __pgha_plan.primary }}"
+            reads_backups: "{{ inventory_hostname in [__pgha_plan.reads_backups, pgha_topology.backup] }}"
       register: __pgha_cleared
 
     - name: Name a host that was not reached

@@ -30,7 +30,9 @@
         call: operations.remove_standby.check
         with:
           target: "{{ pgha_config.target }}"
-          expected: "{{ pgha_config.expected }}"
+          witness: "{{ pgha_config.expected.vote }}"
+          fenced: "{{ pgha_config.expected.fenced }}"
+          accept_split_brain: "{{ pgha_config.expected.accept_split_brain }}"
       register: pgha_removal
 
     - name: Show the plan
@@ -86,12 +88,14 @@
       when: inventory_hostname == pgha_config.target
 
     - name: Stop its proxies, and delete its passwords and keys
-      pgha.cluster._removal:
-        state: left
-        cluster: "{{ pgha_config.cluster_name }}"
-        node: true
-        config: "{{ postgresql_config_directory | default(omit) }}"
-        password_file: "{{ postgresql_password_file | default(omit) }}"
+      pgha.cluster._node:
+        call: node.removal_calls.leave
+        with:
+          cluster: "{{ pgha_config.cluster_name }}"
+          duties:
+            node: true
+            config: "{{ postgresql_config_directory | default(omit) }}"
+            password_file: "{{ postgresql_password_file | default(omit) }}"
       when: inventory_hostname == pgha_config.target and not ansible_check_mode
 
 - name: Resolve the configuration without the node

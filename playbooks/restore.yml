@@ -87,10 +87,11 @@
       when: not pgha_restored
 
     - name: Check the target and the disk space
-      pgha.cluster.pgbackrest_restore:
-        cluster: "{{ __pgha_restore.source }}"
-        state: planned
-        target: "{{ __pgha_restore.target }}"
+      pgha.cluster._node:
+        call: backup.calls.plan_restore
+        with:
+          stanza: "{{ __pgha_restore.source }}"
+          target: "{{ __pgha_restore.target }}"
       become: true
       become_user: postgres
       register: __pgha_restore_plan
@@ -135,9 +136,11 @@
             tasks_from: start_restored
 
         - name: Record that it is started
-          pgha.cluster.pgbackrest_restore:
-            cluster: "{{ pgha_config.cluster_name }}"
-            state: started
+          pgha.cluster._node:
+            call: backup.calls.advance_restore
+            with:
+              stanza: "{{ pgha_config.cluster_name }}"
+              phase: started
           become: true
           become_user: postgres
           when: pgha_restored
@@ -208,7 +211,7 @@
     - name: Point the stanza at the restored data
       ansible.builtin.import_tasks: tasks/stanza.yml
       vars:
-        __pgha_stanza_state: upgraded
+        __pgha_upgrades_stanza: true
 
     # This run or an interrupted one has installed a host that has none.
     - name: Look for the deploy record
@@ -227,9 +230,11 @@
         __pgha_backup_kind: full
 
     - name: Remove the journal
-      pgha.cluster.pgbackrest_restore:
-        cluster: "{{ pgha_config.cluster_name }}"
-        state: complete
+      pgha.cluster._node:
+        call: backup.calls.advance_restore
+        with:
+          stanza: "{{ pgha_config.cluster_name }}"
+          phase: complete
       become: true
       become_user: postgres
       when: inventory_hostname in groups['pgha_database']

@@ -15,8 +15,6 @@
 
     - name: Create the stanza
       ansible.builtin.import_tasks: tasks/stanza.yml
-      vars:
-        __pgha_stanza_state: present
 
     - name: Take the first backup
       ansible.builtin.include_tasks: tasks/take_backup.yml

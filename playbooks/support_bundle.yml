@@ -29,8 +29,10 @@
   ignore_unreachable: true
   tasks:
     - name: Read the files, the state and the logs
-      pgha.cluster._support_info:
-        hours: "{{ hostvars['localhost']['__pgha_hours'] }}"
+      pgha.cluster._node:
+        call: operations.support_bundle.collect
+        with:
+          hours: "{{ hostvars['localhost']['__pgha_hours'] }}"
       register: __pgha_support
       no_log: true
 

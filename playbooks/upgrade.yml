@@ -38,9 +38,10 @@
         public: true
 
     - name: Inspect the node
-      pgha.cluster.pg_upgrade:
-        state: inspected
-        new: "{{ __postgresql_instance }}"
+      pgha.cluster._node:
+        call: node.major_upgrade.inspect
+        with:
+          new: "{{ __postgresql_instance }}"
       register: __pgha_inspected
 
 - name: Check the identity and the secrets of the nodes
@@ -97,11 +98,12 @@
         tasks_from: install
 
     - name: Check the extensions, the collations and the data
-      pgha.cluster.pg_upgrade:
-        state: checked
-        order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
-        extensions: "{{ __pgha_upgrade.extensions }}"
-        accept_collations: "{{ 'collation_mismatch' in pgha_config.accept }}"
+      pgha.cluster._node:
+        call: node.major_upgrade.check
+        with:
+          order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
+          extensions: "{{ __pgha_upgrade.extensions }}"
+          accept_collations: "{{ 'collation_mismatch' in pgha_config.accept }}"
 
 - name: Confirm the upgrade
   ansible.builtin.import_playbook: private/_confirm.yml
@@ -123,8 +125,8 @@
       when: __pgha_upgrade.action != 'complete'
 
     - name: "Point of no return: start the new version"
-      pgha.cluster.pg_upgrade:
-        state: switched
+      pgha.cluster._node:
+        call: node.major_upgrade.switch
 
     - name: Let the pooled clients in
       when: __pgha_upgrade_role == 'primary' and (__pgha_pauses or pgha_config.proxies.pgbouncer | length > 0)
@@ -146,8 +148,8 @@
           when: __pgha_pauses
 
     - name: Collect rough statistics
-      pgha.cluster.pg_upgrade:
-        state: sampled
+      pgha.cluster._node:
+        call: node.major_upgrade.sample
 
     - name: Say what is left
       ansible.builtin.debug:
@@ -195,7 +197,7 @@
         - name: Upgrade the stanza
           ansible.builtin.import_tasks: tasks/stanza.yml
           vars:
-            __pgha_stanza_state: upgraded
+            __pgha_upgrades_stanza: true
 
         - name: Start the timers
           ansible.builtin.import_tasks: tasks/backup_timers.yml
@@ -211,8 +213,8 @@
           throttle: 1
 
         - name: Collect the statistics, and retire the old configuration
-          pgha.cluster.pg_upgrade:
-            state: finished
+          pgha.cluster._node:
+            call: node.major_upgrade.finish
           register: __pgha_finished
 
         - name: Show what is left for you

@@ -24,11 +24,12 @@
       when: not __pgha_is_primary
 
     - name: Ask whether they come from the other side of a logical move
-      pgha.cluster._move:
-        state: described
-        own: "{{ __pgha_move_own }}"
-        peer: "{{ __pgha_move_peer }}"
-        password: "{{ __pgha_move_password }}"
+      pgha.cluster._node:
+        call: move.calls.describe
+        with:
+          own: "{{ __pgha_move_own }}"
+          peer: "{{ __pgha_move_peer }}"
+          password: "{{ __pgha_move_password }}"
       become: true
       become_user: postgres
       register: __pgha_side

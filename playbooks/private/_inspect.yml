@@ -54,7 +54,8 @@
           | reject('eq', 'none') | list | length > 0
       block:
         - name: Read the pool mode of PgBouncer
-          pgha.cluster.proxy_info:
+          pgha.cluster._node:
+            call: proxy.deployed.read
           register: __pgha_pooler
 
         - name: Refuse a pool mode that was only inherited

@@ -13,8 +13,10 @@
       when: inventory_hostname in pgha_topology.database
 
     - name: Read the deployed rules and proxies
-      pgha.cluster.proxy_info:
-        hba_file: "{{ postgresql_config_directory ~ '/pg_hba.conf' if inventory_hostname in pgha_topology.database else omit }}"
+      pgha.cluster._node:
+        call: proxy.deployed.read
+        with:
+          hba_file: "{{ postgresql_config_directory ~ '/pg_hba.conf' if inventory_hostname in pgha_topology.database else omit }}"
       register: __pgha_deployed_access
 
     - name: Refuse a new way around the rules

@@ -8,28 +8,20 @@
   vars:
     pgbackrest_postgresql: {instance: "{{ __postgresql_instance }}"}
 
-- name: Name the job
-  ansible.builtin.set_fact:
-    __pgha_job_token: "{{ now(utc=true).isoformat() }}"
-
 - name: Recover the source's backup
-  pgha.cluster._cluster_copy:
-    settings:
-      stanza: "{{ pgha_config.copy_of.stanza }}"
-      instance: "{{ __postgresql_instance }}"
-      wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
-      tablespaces: "{{ postgresql_tablespace_directories }}"
-    repository: "{{ pgha_config.copy_of.pgbackrest | to_json }}"
-    target: "{{ pgha_config.copy_target }}"
-    token: "{{ __pgha_job_token }}"
+  pgha.cluster._node:
+    call: backup.calls.copy_cluster
+    with:
+      settings:
+        stanza: "{{ pgha_config.copy_of.stanza }}"
+        instance: "{{ __postgresql_instance }}"
+        wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
+        tablespaces: "{{ postgresql_tablespace_directories }}"
+      repository: "{{ pgha_config.copy_of.pgbackrest }}"
+      target: "{{ pgha_config.copy_target }}"
   become: true
   become_user: postgres
   register: __pgha_copy
-  # A failure has no such key.
-  until: __pgha_copy.finished | default(true)
-  # Ten seconds each.
-  retries: 100000
-  delay: 0
 
 - name: Show how the copy was made
   ansible.builtin.debug:

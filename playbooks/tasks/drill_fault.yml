@@ -24,14 +24,17 @@
   when: __pgha_drill_fault == 'switchover' and inventory_hostname in pgha_switchover.values()
 
 - name: Kill or stall PostgreSQL
-  pgha.cluster.drill_fault:
-    fault: "{{ __pgha_drill_fault }}"
+  pgha.cluster._node:
+    call: drill.injection.inject
+    with:
+      fault: "{{ __pgha_drill_fault }}"
   when: __pgha_drill_fault in ['kill', 'hang', 'stall'] and inventory_hostname == __pgha_drill_victim
 
 - name: Isolate a node
-  pgha.cluster.drill_fault:
-    fault: isolate
-    addresses: "{{ (pgha_topology.database + [pgha_topology.vote]) | difference([inventory_hostname]) | map('extract', pgha_topology.addresses) | flatten }}"
+  pgha.cluster._node:
+    call: drill.injection.isolate
+    with:
+      addresses: "{{ (pgha_topology.database + [pgha_topology.vote]) | difference([inventory_hostname]) | map('extract', pgha_topology.addresses) | flatten }}"
   when: __pgha_drill_fault in ['isolate_standby', 'isolate_primary'] and inventory_hostname == __pgha_drill_victim
 
 # Asynchronous, so that the node is powered on again even if the controller is lost.
@@ -55,8 +58,8 @@
   when: __pgha_drill_fault in ['fence_standby', 'fence_primary'] and inventory_hostname == __pgha_drill_victim
 
 - name: Wait until the node is a member again
-  pgha.cluster.drill_wait:
-    until: member
+  pgha.cluster._node:
+    call: drill.recovery.wait_for_member
   register: __pgha_drill_member
 
 - name: Rebuild a former primary that does not rejoin by itself
@@ -67,9 +70,10 @@
 
 # After a stall, for long enough to see a failover that it must not cause.
 - name: Wait until the cluster is redundant again
-  pgha.cluster.drill_wait:
-    until: redundant
-    steady: "{{ pgha_timeouts.tolerance if __pgha_drill_fault == 'stall' else 3 }}"
+  pgha.cluster._node:
+    call: drill.recovery.wait_for_redundancy
+    with:
+      steady: "{{ pgha_timeouts.tolerance if __pgha_drill_fault == 'stall' else 3 }}"
   register: __pgha_drill_roles
 
 - name: Check the commits so far

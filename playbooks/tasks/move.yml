@@ -1,30 +1,22 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On the primary: runs the step `__pgha_move_state` of a logical move, or with `__pgha_move_plan` only checks it.
-- name: Name the job
-  ansible.builtin.set_fact:
-    __pgha_job_token: "{{ now(utc=true).isoformat() }}"
-
 - name: "Wait until the move is {{ __pgha_move_state }}"
-  pgha.cluster._move:
-    state: "{{ __pgha_move_state }}"
-    own: "{{ __pgha_move_own }}"
-    peer: "{{ __pgha_move_peer }}"
-    password: "{{ __pgha_move_password }}"
-    accept: "{{ pgha_config.accept }}"
-    target: "{{ pgha_config.target if __pgha_move_state in ['compared', 'promoted'] else '' }}"
-    status: "{{ hostvars['localhost'].pgha_status.report | default({}) }}"
-    proof: "{{ __pgha_move_proof | default('') }}"
-    token: "{{ __pgha_job_token }}"
+  pgha.cluster._node:
+    call: move.calls.advance
+    with:
+      state: "{{ __pgha_move_state }}"
+      own: "{{ __pgha_move_own }}"
+      peer: "{{ __pgha_move_peer }}"
+      password: "{{ __pgha_move_password }}"
+      accept: "{{ pgha_config.accept }}"
+      target: "{{ pgha_config.target if __pgha_move_state in ['compared', 'promoted'] else '' }}"
+      status: "{{ hostvars['localhost'].pgha_status.report | default({}) }}"
+      proof: "{{ __pgha_move_proof | default('') }}"
   become: true
   become_user: postgres
   check_mode: "{{ ansible_check_mode or __pgha_move_plan | default(false) }}"
   register: __pgha_moved
-  # A failure has no such key.
-  until: __pgha_moved.finished | default(true)
-  # Ten seconds each.
-  retries: 1000000
-  delay: 0
 
 - name: Show the result
   ansible.builtin.debug:

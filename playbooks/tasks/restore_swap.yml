@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The outage of a restore begins here.
 - name: Check that the copy is still valid, and record that the cluster is being stopped
-  pgha.cluster.pgbackrest_restore:
-    cluster: "{{ pgha_config.cluster_name }}"
-    state: stopping
+  pgha.cluster._node:
+    call: backup.calls.advance_restore
+    with:
+      stanza: "{{ pgha_config.cluster_name }}"
+      phase: stopping
   become: true
   become_user: postgres
   when: pgha_restored
@@ -29,9 +31,11 @@
   failed_when: __pgha_halted is failed or __pgha_halted.postgres.running
 
 - name: Move the live data aside and the copy into its place
-  pgha.cluster.pgbackrest_restore:
-    cluster: "{{ pgha_config.cluster_name }}"
-    state: swapped
+  pgha.cluster._node:
+    call: backup.calls.advance_restore
+    with:
+      stanza: "{{ pgha_config.cluster_name }}"
+      phase: swapped
   become: true
   become_user: postgres
   register: __pgha_swapped

@@ -1,14 +1,16 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For a play on the nodes and the repository host: brings `__pgha_stanzas` into `__pgha_stanza_state`.
+# For a play on the nodes and the repository host: creates `__pgha_stanzas`, and with `__pgha_upgrades_stanza` points them at new data.
 - name: Find the primary
   ansible.builtin.import_tasks: find_primary.yml
   when: __pgha_is_node
 
 - name: Create the stanza
-  pgha.cluster.pgbackrest_stanza:
-    cluster: "{{ item }}"
-    state: "{{ __pgha_stanza_state }}"
+  pgha.cluster._node:
+    call: backup.calls.create_stanza
+    with:
+      stanza: "{{ item }}"
+      upgrade: "{{ __pgha_upgrades_stanza | default(false) }}"
   loop: "{{ __pgha_stanzas }}"
   become: true
   become_user: postgres
@@ -16,9 +18,10 @@
   when: inventory_hostname == __pgha_backup_primary
 
 - name: Check that the other nodes see it
-  pgha.cluster.pgbackrest_stanza:
-    cluster: "{{ item }}"
-    state: visible
+  pgha.cluster._node:
+    call: backup.calls.require_stanza
+    with:
+      stanza: "{{ item }}"
   loop: "{{ __pgha_stanzas }}"
   become: true
   become_user: postgres

@@ -19,9 +19,10 @@
       register: __pgha_transfer
 
     - name: Copy the configuration and write a checkpoint
-      pgha.cluster.pg_upgrade:
-        state: begun
-        order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
+      pgha.cluster._node:
+        call: node.major_upgrade.begin
+        with:
+          order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
       register: __pgha_begun
 
     - name: Pause failover
@@ -45,8 +46,8 @@
       when: __pgha_pauses
 
     - name: Stop the primary and run pg_upgrade
-      pgha.cluster.pg_upgrade:
-        state: linked
+      pgha.cluster._node:
+        call: node.major_upgrade.link
       register: __pgha_linked
       when: __pgha_upgrade_role == 'primary'
 
@@ -68,9 +69,10 @@
       when: __pgha_upgrade_role == 'standby'
 
     - name: Stop the standbys and link their data
-      pgha.cluster.pg_upgrade:
-        state: received
-        checkpoint: "{{ hostvars[__pgha_upgrade_primary]['__pgha_linked']['checkpoint'] }}"
+      pgha.cluster._node:
+        call: node.major_upgrade.receive
+        with:
+          checkpoint: "{{ hostvars[__pgha_upgrade_primary]['__pgha_linked']['checkpoint'] }}"
       register: __pgha_received
       when: __pgha_upgrade_role == 'standby'
 
@@ -81,8 +83,8 @@
         quiet: true
   rescue:
     - name: Return to the old version
-      pgha.cluster.pg_upgrade:
-        state: rolled_back
+      pgha.cluster._node:
+        call: node.major_upgrade.roll_back
       register: __pgha_rolled_back
 
     - name: Resume PgBouncer
@@ -99,8 +101,8 @@
       throttle: 1
 
     - name: Remove the journal
-      pgha.cluster.pg_upgrade:
-        state: absent
+      pgha.cluster._node:
+        call: node.major_upgrade.abandon
 
     - name: Report the rollback
       ansible.builtin.fail:

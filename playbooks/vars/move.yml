@@ -8,10 +8,7 @@ __pgha_move_ca_file: /etc/pgha/move-authority.pem
 __pgha_move_own:
   name: "{{ pgha_config.cluster_name }}"
   hosts: "{{ pgha_config.proxies.nodes.values() | list }}"
-  port: "{{ postgresql_port }}"
-  socket_directory: /var/run/postgresql
-  data_directory: "{{ postgresql_data_directory }}"
-  bin_directory: "{{ postgresql_bin_directory }}"
+  instance: "{{ __postgresql_instance }}"
   tablespaces: "{{ postgresql_tablespace_directories }}"
   roles: ["{{ postgresql_replication_user }}", "{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
 __pgha_move_peer:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the inventory and the secrets file with what ``_identity_info`` has read, or writes the file."""
+"""Compares the inventory and the secrets file with what ``identity.read`` has read, or writes the file."""
 
 from __future__ import annotations
 

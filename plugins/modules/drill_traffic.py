@@ -11,8 +11,8 @@ module: drill_traffic
 short_description: Write to a cluster during a drill, and check every acknowledged commit
 version_added: 0.2.0
 description:
-  - Runs on a client of the cluster. In the background, a writer commits 50 rows a second to the database of
-    M(pgha.cluster.drill_database), and an observer for each node checks whether it accepts writes.
+  - Runs on a client of the cluster. In the background, a writer commits 50 rows a second to the database C(pgha_drill),
+    and an observer for each node checks whether it accepts writes.
   - They end by themselves an hour after the last call.
 requirements:
   - psycopg2

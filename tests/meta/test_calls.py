@@ -7,6 +7,7 @@ import subprocess
 import sys
 import typing
 
+import pytest
 from ansible_collections.pgha.cluster.plugins.action import _check
 from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 
@@ -54,3 +55,9 @@ def test_what_runs_on_a_host_imports_neither_ansible_nor_another_package():
     program += "".join(f"import module_utils.{module}\n" for module in sorted(modules))
     done = subprocess.run([sys.executable, "-I", "-S", "-c", program], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
+
+
+@pytest.mark.parametrize("name", ["stacks.identity.read", "operations.support_bundle.collect"])
+def test_a_result_with_secrets_is_not_logged(name):
+    every = (task for path in files("roles/*.yml", "playbooks/*.yml") for task in mappings(load(path)))
+    assert {task.get("no_log") for task in every if task.get("pgha.cluster._node", {}).get("call") == name} == {True}

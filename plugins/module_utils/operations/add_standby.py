@@ -12,9 +12,11 @@ from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig
 from ..model.manager import Membership
 from ..model.service import Role
-from .membership import in_service, no_even_split, read_members, single_primary, stable
+from ..stacks.registry import read_discovered
+from .membership import in_service, no_even_split, single_primary, stable
 from .reasons import NAME_TARGET, no_such_node
 
 
@@ -72,9 +74,12 @@ def add_verdict(cluster: ClusterState, target: str) -> Verdict:
 
 
 @reads
-def check(servers: list[dict[str, Any]], expected: dict[str, Any], target: str) -> Result:
+def check(
+    servers: list[dict[str, Any]], target: str, *, witness: str, fenced: list[str], accept_split_brain: bool
+) -> Result:
     """Refuse unless the target may be added. It is not ``needed`` for a member that streams."""
-    cluster = read_members(servers, expected)
+    config = ClusterConfig(witness=witness, fenced=frozenset(fenced), accept_split_brain=accept_split_brain)
+    cluster = read_discovered(servers, config)
     verdict = add_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(

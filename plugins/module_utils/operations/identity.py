@@ -4,8 +4,6 @@
 """Whether the inventory and the secrets file belong to the hosts, and how a lost file is rebuilt from them.
 
 No message contains a secret. See docs/adr/S6-secrets.md.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -9,15 +9,12 @@ old number would count differently from the others. Anything that cannot be obse
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
 
 from ..common.verdict import Reason, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
-from ..model.config import ClusterConfig
 from ..model.manager import Membership
 from ..model.service import Role
-from ..stacks.registry import read_discovered
 from .reasons import NO_QUORUM
 
 
@@ -71,13 +68,3 @@ def no_even_split(cluster: ClusterState, nodes: Sequence[NodeState]) -> Iterator
         yield unsafe(
             "halves", f"two nodes would be left without a witness, and {', '.join(unfenced)} cannot be fenced."
         )
-
-
-def read_members(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, Any]) -> ClusterState:
-    """Return the state, with what the inventory says about the witness and fencing."""
-    config = ClusterConfig(
-        witness=expected["vote"],
-        fenced=frozenset(expected["fenced"]),
-        accept_split_brain=expected["accept_split_brain"],
-    )
-    return read_discovered(servers, config)

@@ -38,7 +38,7 @@ class FenceAnswer:
 
 @dataclass(frozen=True)
 class Probes:
-    """The result of :func:`.probes.probe`. The times are those of the host's clock."""
+    """The result of ``stacks.probes.probe``. The times are those of the host's clock."""
 
     started: float
     ended: float

@@ -11,10 +11,12 @@ from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig
 from ..model.manager import Membership
 from ..model.replication import slot_name
 from ..model.service import Role
-from .membership import in_service, no_even_split, read_members, single_primary, stable
+from ..stacks.registry import read_discovered
+from .membership import in_service, no_even_split, single_primary, stable
 from .reasons import NAME_TARGET, no_such_node
 
 
@@ -57,9 +59,12 @@ def remove_verdict(cluster: ClusterState, target: str) -> Verdict:
 
 
 @reads
-def check(servers: list[dict[str, Any]], expected: dict[str, Any], target: str) -> Result:
+def check(
+    servers: list[dict[str, Any]], target: str, *, witness: str, fenced: list[str], accept_split_brain: bool
+) -> Result:
     """Refuse unless the target may be removed."""
-    cluster = read_members(servers, expected)
+    config = ClusterConfig(witness=witness, fenced=frozenset(fenced), accept_split_brain=accept_split_brain)
+    cluster = read_discovered(servers, config)
     verdict = remove_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(

@@ -7,7 +7,7 @@ import json
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.modules._identity_info import result_of
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.identity import result_of
 from ansible_collections.pgha.cluster.plugins.plugin_utils.secrets_file import as_written, create
 from ansible_collections.pgha.cluster.tests.support.fakes.installed import (
     host_with,

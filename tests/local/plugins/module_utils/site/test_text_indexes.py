@@ -9,14 +9,14 @@ import subprocess
 import tempfile
 from dataclasses import replace
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER, KEEP_THIS_SITE
-from ansible_collections.pgha.cluster.plugins.module_utils.site import collations, index_order, text_indexes
+from ansible_collections.pgha.cluster.plugins.module_utils.site import calls, collations, index_order, text_indexes
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL, REPOSITORY
-from ansible_collections.pgha.cluster.plugins.modules import _site
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.sites import local_sites
@@ -54,10 +54,10 @@ def sites():
 
 
 def deploy(site, *accept):
-    params = {"control_data": "", "state": "following", "force": False, "accept": list(accept), "token": "test"}
-    while not (result := _site.work(params, site.config, check=False))["finished"]:
-        pass
-    assert not result["changed"]
+    with mock.patch.object(calls, "load", lambda: site.config):
+        while not (result := calls.follow(accept=accept, token="test", check_mode=False)).get("finished", True):
+            pass
+    assert not result.get("changed")
     return "\n".join(result.get("warnings", []))
 
 
@@ -143,8 +143,11 @@ def test_a_copy_that_is_older_than_the_check_takes_a_deploy_but_no_promotion(sit
     b.must_have(1)
     stop(a, b)
     for _before_and_after_a_deploy in range(2):
-        with pytest.raises(PghaError, match=r"REINDEX INDEX public\.by_word"):
-            _site.work({"state": "assessed", "control_data": "", "accept": DISASTER}, b.config, check=True)
+        with (
+            pytest.raises(PghaError, match=r"REINDEX INDEX public\.by_word"),
+            mock.patch.object(calls, "load", lambda: b.config),
+        ):
+            calls.assess(DISASTER)
         assert "by_word is out of order" in deploy(b)
 
 

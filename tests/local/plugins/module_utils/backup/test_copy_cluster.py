@@ -3,23 +3,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The first data of a new cluster, from another's real repository."""
 
-import json
 from dataclasses import asdict, replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import new_cluster
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.calls import copy_cluster
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
-from ansible_collections.pgha.cluster.plugins.modules import _cluster_copy
 from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up
 from ansible_collections.pgha.cluster.tests.support.local.publisher import NAME as SUBSCRIPTION
 from ansible_collections.pgha.cluster.tests.support.local.publisher import STATE, publisher_of
 
 
 def follow(config, options, target):
-    params = {"settings": asdict(config), "repository": json.dumps(options), "target": asdict(target), "token": "one"}
-    while not (result := _cluster_copy.work(params, check_mode=False))["finished"]:
+    while not (result := copy_cluster(asdict(config), options, target, "one", check_mode=False)).get("finished", True):
         assert "progress" in result
     return result["lines"]
 

@@ -6,10 +6,10 @@
 import json
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.identity import result_of
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.installed import Installed
-from ansible_collections.pgha.cluster.plugins.modules._identity_info import result_of
 from ansible_collections.pgha.cluster.tests.support.fakes.installed import host_with, new_secrets, node_files
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 CIB, NODE = "var/lib/pacemaker/cib/cib.xml", "etc/pgha/node.json"
 DISK = '<primitive id="filesystem"/><primitive id="write-address"/><primitive id="postgresql"/>'
@@ -71,8 +71,3 @@ def test_an_unreadable_file_is_not_a_blank_host(tmp_path, files):
     result = result_of(host_with(tmp_path, files))
     assert list(result) == ["unknown"]
     assert "hush" not in json.dumps(result)
-
-
-def test_it_refuses_to_run_where_its_result_would_be_logged(tmp_path):
-    task = {"pgha.cluster._identity_info": {"cluster": "orders", "node": False}}
-    assert "Set no_log" in play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": [task]}).stdout

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system import host_probes
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import trial
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
 def test_a_listener_an_address_and_a_locale(tmp_path):
@@ -23,7 +23,7 @@ def test_a_listener_an_address_and_a_locale(tmp_path):
             "directories": [str(tmp_path / "not/yet")],
             "locales": ["C.UTF-8", "xx_XX.UTF-8"],
         }
-        found = run_module("_preflight_info", given)["host"]
+        found = run_call("stacks.probes.probe", given)["host"]
     assert found["listeners"][f"{port}/tcp"]
     assert (found["missing_addresses"], found["blocked"], found["missing_locales"]) == (
         ["192.0.2.1"],

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module pgbackrest_job, and how it follows its unit."""
+"""How a job follows its unit."""
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import job
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.calls import run_job
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
-from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_job import work
 
 
 class Systemd:
@@ -52,7 +52,7 @@ def test_a_failure_is_raised(tmp_path, report, why):
 
 
 def test_check_mode_starts_nothing():
-    assert work({}, check_mode=True)["finished"]
+    assert run_job("none", ["backup"], "one", check_mode=True) == {"changed": True, "lines": []}
 
 
 def test_the_same_job_of_an_interrupted_run_is_taken_over_once(tmp_path):
