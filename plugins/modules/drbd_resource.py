@@ -33,7 +33,7 @@ options:
       - V(connected) connects to the peer.
       - V(primary) promotes this node.
       - V(first_sync_skipped) declares two fresh, connected devices identical. Use it only if
-        M(pgha.cluster.drbd_check) allows it.
+        the comparison of the two devices allows it.
       - V(first_sync_started) starts the initial sync of two fresh, connected devices, with this node as the source.
       - V(vouched) forces a disconnected disk to UpToDate. Use it only if you have proven, or accept, that the peer has
         not written since. Any such writes become a split brain.
