@@ -37,6 +37,8 @@ STALLED_SECONDS = 60.0
 RELEASE_SECONDS = 900.0
 OPERATOR_SECONDS = 3600.0
 STOP_THE_SOURCE = "stop the source now"
+AWAITS_OPERATOR = "awaits-operator"
+"""A state file that exists while the source is watched, and the operator is to stop it."""
 AGAIN = "fix the cause, and run promote_cluster.yml again"
 
 
@@ -158,9 +160,16 @@ class Promotion:
 
     def _await_operator(self, shutdown: source_stop.Shutdown) -> None:
         def running() -> str:
-            return "" if shutdown.watch(self.local().sender, self.survey.answers()) else STOP_THE_SOURCE
+            if shutdown.watch(self.local().sender, self.survey.answers()):
+                return ""
+            mark.touch()
+            return STOP_THE_SOURCE
 
-        self._wait(running, OPERATOR_SECONDS)
+        mark = self.config.file(AWAITS_OPERATOR)
+        try:
+            self._wait(running, OPERATOR_SECONDS)
+        finally:
+            mark.unlink(missing_ok=True)
         self._wait(lambda: "the stream has not ended" if self.local().streaming else "", STALLED_SECONDS)
 
     def _fetch_the_rest(self, identifier: str) -> list[str]:
@@ -258,6 +267,7 @@ class Promotion:
     def run(self, accept: Collection[str]) -> list[str]:
         """Promote the node, or complete its promotion; return what was done."""
         config, lines, keeps = self.config, [], KEEP_THIS_SITE in accept
+        config.file(AWAITS_OPERATOR).unlink(missing_ok=True)
         phase = config.state().phase
         if phase in (Phase.FOLLOWING, Phase.PROMOTING) or (keeps and phase is Phase.SUPERSEDED):
             try:
