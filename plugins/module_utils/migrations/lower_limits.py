@@ -11,6 +11,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from ..common.deploy.releases import PACKAGE, Releases
 from ..common.errors import PghaError
@@ -18,10 +19,14 @@ from ..common.verdict import Reason, unsafe
 from ..model.cluster import ClusterState
 from ..model.settings import HOT_STANDBY_LIMITS
 from ..postgres.config.setting_values import integer
+from ..runtime.records import stored
 
 
 def can_lower() -> bool:
     """Return whether the release on this node starts a standby after a limit was lowered."""
+    if "instance" in stored(Path("/etc/pgha/node.json")):
+        return True
+    # Release 0.4.0 does, and has no other sign of it.
     return (Releases().link / PACKAGE / "postgres/local/limits.py").exists()
 
 
