@@ -12,14 +12,12 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from ..errors import ParseError, PghaError
 from ..runner import Runner, output_of
-from ..wait import listens, wait_until
 
 ACTIVE = ("active", "reloading", "refreshing")
 START_SECONDS = 300
@@ -34,13 +32,6 @@ PROPERTIES = (
 )
 MICROSECONDS = 1_000_000
 SHOW_SECONDS = 30
-SERVICE_OPTIONS: dict[str, dict[str, Any]] = {
-    "name": {"type": "str", "required": True},
-    "files": {"type": "list", "elements": "path", "default": []},
-    "on_change": {"type": "str", "choices": [RESTARTED, RELOADED], "default": RESTARTED},
-    "start": {"type": "bool", "default": True},
-    "port": {"type": "int"},
-}
 
 
 def properties_of(unit: str, shown: str, names: Iterable[str]) -> dict[str, str]:
@@ -157,31 +148,6 @@ def apply_steps(runner: Runner, name: str, steps: list[str]) -> None:
         output_of(argv, f"systemctl {step} failed for {name}.", timeout=START_SECONDS, runner=runner, next_step=hint)
     if {"start", "restart", "reload"} & set(steps) and not read_unit(runner, name).active:
         raise PghaError(f"{name} exited immediately after it was started.", next_step=hint)
-
-
-def converge(runner: Runner, wanted: Mapping[str, Any], *, check_mode: bool, edited: bool = False) -> dict[str, Any]:
-    """Bring a unit into the state that `SERVICE_OPTIONS` describe, and return the result of the module ``daemon``.
-
-    :param edited: its unit file or a drop-in has just changed, which systemd does not always notice.
-    """
-    name, on_change = wanted["name"], wanted["on_change"]
-    unit = read_unit(runner, name)
-    unit = replace(unit, outdated=unit.outdated or edited)
-    since = unit.state_changed if on_change == RELOADED else unit.started
-    newer = newer_than(since, wanted["files"]) if unit.active else []
-    if wanted.get("stop"):
-        # An enabled unit that is not active may be waiting for its automatic restart.
-        steps = ["stop", "disable"] if unit.enabled else ["stop"] if unit.active else []
-    else:
-        steps = (steps_of if wanted["start"] else managed_steps_of)(unit, newer, on_change)
-    if steps and not check_mode:
-        apply_steps(runner, name, steps)
-        if (port := wanted["port"]) and {"start", "restart"} & set(steps):
-            deadline = time.monotonic() + START_SECONDS
-            wait_until(lambda: listens("127.0.0.1", port), deadline, f"{name} listens on port {port}", 0.05)
-    before = "".join(f"{name} has not read {path}\n" for path in newer)
-    after = "".join(f"systemctl {step} {name}\n" for step in steps)
-    return {"changed": bool(steps), "steps": steps, "newer": newer, "diff": {"before": before, "after": after}}
 
 
 def transient(command: Sequence[str], *options: str) -> list[str]:
