@@ -81,9 +81,8 @@ def store(path: Path, options: str, *, only_longer: bool, check: bool) -> bool:
     return True
 
 
-def apply(given: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
+def apply(instance: Instance, options: str, *, only_longer: bool, check: bool) -> bool:
     """Apply the options to a running standby; return whether its connection changed."""
-    instance = Instance.of(given)
     data = instance.data
     if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
         return False

@@ -121,5 +121,5 @@ def set_standby_timeouts(
     :param only_longer: change nothing where that would shorten the connection's wal_sender_timeout.
     """
     stored = file is not None and conninfo.store(file, options, only_longer=only_longer, check=check_mode)
-    reconnected = conninfo.apply(vars(instance), options, only_longer=only_longer, check=check_mode)
+    reconnected = conninfo.apply(instance, options, only_longer=only_longer, check=check_mode)
     return {"changed": stored or reconnected, "reconnected": reconnected}
