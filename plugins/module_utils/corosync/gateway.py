@@ -10,7 +10,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError
@@ -43,7 +43,7 @@ class CorosyncGateway:
         """Return the configuration of the running daemon."""
         return parse_cmap(self._must(["corosync-cmapctl"]).stdout)
 
-    def older_than(self, unit: str, paths: list[str]) -> list[str]:
+    def older_than(self, unit: str, paths: Sequence[str]) -> list[str]:
         """Return the files that changed after the unit started, so it cannot have read them."""
         return newer_than(read_unit(self._run, unit).started, paths)
 

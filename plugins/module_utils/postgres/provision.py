@@ -1,19 +1,22 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deploy does to the local PostgreSQL besides placing files: its data directory, start guard and timeouts."""
+"""What a deploy does to the local PostgreSQL besides placing files: data directory, start guard, reloads."""
 
 from __future__ import annotations
 
 import os
+import re
 import shutil
+import time
 from pathlib import Path
 
 from ..common.calls import Result, acts, reads
 from ..common.errors import PghaError
 from ..common.files import FileSpec, sync
-from ..common.runner import output_of
+from ..common.runner import as_user, output_of, run
 from ..common.system.hardware import MEMORY_LIMITS, memory_bytes
-from . import conninfo
+from ..common.wait import wait_until
+from . import conninfo, pgdata
 from .config import inherited, sizing
 from .config.start_guard import PERMIT, PROGRAM, StartGuard
 from .instance import Instance
@@ -123,3 +126,48 @@ def set_standby_timeouts(
     stored = file is not None and conninfo.store(file, options, only_longer=only_longer, check=check_mode)
     reconnected = conninfo.apply(instance, options, only_longer=only_longer, check=check_mode)
     return {"changed": stored or reconnected, "reconnected": reconnected}
+
+
+def _is_running(instance: Instance) -> bool:
+    return instance.data.exists() and pgdata.postmaster_pid(instance.data) is not None
+
+
+@acts
+def reload(*, instance: Instance) -> Result:
+    """Make the server read its configuration files, if it runs."""
+    if not _is_running(instance):
+        return {}
+    argv = [instance.program("pg_ctl"), "reload", "-D", instance.data_directory]
+    output_of(argv, "PostgreSQL was not reloaded.", timeout=60, runner=as_user(run, instance.owner))
+    return {"changed": True}
+
+
+@acts
+def wait_until_stopped(*, instance: Instance, seconds: int) -> Result:
+    """Wait until the postmaster has exited."""
+    wait_until(lambda: not _is_running(instance), time.monotonic() + seconds, "PostgreSQL has stopped", 0.1)
+    return {}
+
+
+def _is_enabled(unit: str) -> str:
+    argv = ["systemctl", "is-enabled", unit]
+    # 1: it is not.
+    if (done := run(argv, timeout=60)).rc not in (0, 1):
+        raise PghaError(f"Could not query the systemd unit {unit}.", ran=argv, said=done.stderr or done.stdout)
+    return done.stdout.strip()
+
+
+@acts
+def enable_other_instances(*, own: str, directory: Path = Path("/etc/postgresql"), check_mode: bool) -> Result:
+    """Enable the unit of each other instance that postgresql.service starts at boot, before that is disabled.
+
+    :param own: the label of the cluster's instance, such as ``15-main``.
+    """
+    if _is_enabled("postgresql.service") == "disabled":
+        return {"enabled": []}
+    starting = (path for path in directory.rglob("start.conf") if re.search(rb"(?m)^auto", path.read_bytes()))
+    labels = {"-".join(path.parent.relative_to(directory).parts) for path in starting} - {own}
+    units = [unit for label in sorted(labels) if _is_enabled(unit := f"postgresql@{label}.service") != "enabled"]
+    for unit in () if check_mode else units:
+        output_of(["systemctl", "enable", unit], f"Could not enable {unit}.", timeout=60)
+    return {"changed": bool(units), "enabled": units}

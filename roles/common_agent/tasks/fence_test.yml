@@ -45,7 +45,7 @@
 
 - name: Record the tested fence device
   pgha.cluster._node:
-    call: agent.control.notes.record
+    call: agent.control.deploy.note
     with:
       name: "{{ pgha_config.fence_test }}"
       attributes:

@@ -1,10 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Read the VIPs that pgha-agent has moved so far
-  ansible.builtin.slurp:
-    src: /etc/pgha/agent.json
+  pgha.cluster._node:
+    call: agent.control.deploy.read_vips
+    with: {path: /etc/pgha/agent.json}
   register: __common_agent_previous
-  no_log: true
   when: __common_agent_relay | length > 0 and 'pgha-agent.service' in host_running.split()
 
 - name: Install pgha-agent
@@ -52,9 +52,7 @@
   ansible.builtin.command:
     argv: [ip, address, flush, to, "{{ item }}"]
   changed_when: true
-  loop: >-
-    {{ (__common_agent_previous.content | default('e30=') | b64decode | from_json).addresses | default([]) | map(attribute='ip')
-    | difference(__common_agent_vip_addresses + pgha_topology.all_addresses) }}
+  loop: "{{ __common_agent_previous.vips | default([]) | difference(__common_agent_vip_addresses + pgha_topology.all_addresses) }}"
 
 # pgha-agent writes primary_conninfo only when it starts a standby.
 - name: Apply the replication timeouts to the running standby

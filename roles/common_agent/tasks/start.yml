@@ -23,7 +23,7 @@
 # The fencing check compares it with the identity that the BMC reports, even while the node is down.
 - name: Record the hardware identity
   pgha.cluster._node:
-    call: agent.control.notes.record
+    call: agent.control.deploy.note
     with:
       name: "{{ __common_agent_server }}"
       attributes:
@@ -44,13 +44,11 @@
 
 # If this deploy has let PostgreSQL start again, either node may become the primary.
 - name: Wait for the primary of a cluster that was down
-  pgha.cluster.agent_info:
-    name: "{{ inventory_hostname }}"
+  pgha.cluster._node:
+    call: agent.control.deploy.look_for_primary
+    # Without one, the next task waits for the node that held the term, and says why that fails.
+    with: {name: "{{ inventory_hostname }}", seconds: 90}
   register: __common_agent_recovered
-  # Without one, the next task waits for the node that held the term, and says why that fails.
-  until: __common_agent_recovered.promoted | default([]) | length == 1 or __common_agent_recovered.attempts | default(0) >= 60
-  retries: 60
-  delay: 1
   when: __common_agent_was_down and not ansible_check_mode
 
 - name: Wait for the primary and create the database roles

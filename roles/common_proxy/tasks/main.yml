@@ -2,19 +2,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Installs `__common_proxy.packages` for the cluster `__common_proxy.cluster`, and what all proxies share.
 - name: Look for the proxies of another cluster
-  ansible.builtin.find:
-    paths: /etc
-    patterns: "pgha-proxy.*"
-    excludes: "pgha-proxy.{{ __common_proxy.cluster }}"
-  register: __common_proxy_others
+  pgha.cluster._node:
+    call: common.deploy.host_state.find
+    with:
+      directory: /etc
+      pattern: pgha-proxy.*
+  register:
+    __common_proxy_others: _task.result.paths | default([]) | difference(['/etc/pgha-proxy.' ~ __common_proxy.cluster])
   when: __common_proxy_first
 
 - name: Refuse to replace them
   ansible.builtin.assert:
-    that: __common_proxy_others.matched == 0
+    that: __common_proxy_others | length == 0
     fail_msg: >-
       {{ inventory_hostname }} is the proxy of another cluster, and a host can serve only one. If that cluster is gone, delete
-      {{ __common_proxy_others.files | map(attribute='path') | join(', ') }}.
+      {{ __common_proxy_others | join(', ') }}.
     quiet: true
   when: __common_proxy_first
 

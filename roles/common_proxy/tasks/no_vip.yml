@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Stops a keepalived that has moved the proxies' VIP. Any other belongs to the stack or to the operator.
 - name: Look for the proxies' VRRP instance
-  ansible.builtin.find:
-    paths: /etc/keepalived
-    patterns: keepalived.conf
-    contains: ".*/usr/local/sbin/pgha-proxies-listen"
+  pgha.cluster._node:
+    call: common.deploy.host_state.find
+    with:
+      directory: /etc/keepalived
+      pattern: keepalived.conf
+      line: .*/usr/local/sbin/pgha-proxies-listen
   register: __common_proxy_instance
 
 - name: Stop and disable keepalived
@@ -13,4 +15,4 @@
     name: keepalived.service
     state: stopped
     enabled: false
-  when: __common_proxy_instance.matched > 0
+  when: __common_proxy_instance.paths | length > 0

@@ -4,10 +4,8 @@
   when: not (ansible_check_mode and __corosync_install is changed)
   block:
     - name: Start and enable Corosync
-      ansible.builtin.systemd_service:
-        name: corosync
-        state: started
-        enabled: true
+      pgha.cluster.place:
+        services: [{name: corosync.service}]
       when: (__corosync_left | default({})) is changed or 'corosync.service' not in (host_running | default('')).split()
 
     # Every node has the new file by now, as a reload affects all of them at once. Only one node restarts at a time.
@@ -36,10 +34,8 @@
 
     # Last: it reads its settings from the running Corosync, and exits if there are none.
     - name: Start and enable corosync-qdevice
-      ansible.builtin.systemd_service:
-        name: corosync-qdevice
-        state: started
-        enabled: true
+      pgha.cluster.place:
+        services: [{name: corosync-qdevice.service}]
       when: >-
         __corosync_has_qdevice | bool
         and (corosync_moved | default(false) or 'corosync-qdevice.service' not in (host_running | default('')).split())

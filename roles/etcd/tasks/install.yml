@@ -10,10 +10,6 @@
     __common_packages: "{{ __etcd_packages }}"
 
 - name: Create the user pgha-etcd
-  ansible.builtin.user:
-    name: pgha-etcd
-    system: true
-    home: /nonexistent
-    create_home: false
-    shell: /usr/sbin/nologin
+  pgha.cluster.place:
+    account: {name: pgha-etcd}
   register: __etcd_user

@@ -1,9 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check for an installed etcd
-  ansible.builtin.stat:
-    path: /usr/bin/etcd
-    get_checksum: false
+  pgha.cluster._node:
+    call: common.deploy.host_state.find
+    with: {directory: /usr/bin, pattern: etcd}
   register: __etcd_program
 
 # The package would start an etcd without authentication at the next boot. One that was here before is left alone.
@@ -12,4 +12,4 @@
     path: /etc/systemd/system/etcd.service
     src: /dev/null
     state: link
-  when: not __etcd_program.stat.exists
+  when: __etcd_program.paths | length == 0

@@ -4,8 +4,10 @@
   ansible.builtin.import_tasks: preflight.yml
   tags: [failover_agent_preflight, failover_agent_install, failover_agent_configure, failover_agent_service]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Install the packages that pgha-agent needs
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __failover_agent_packages }}"
   tags: [failover_agent_install]
 
 - name: Configure

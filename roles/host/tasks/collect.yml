@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One module call is faster than every role querying the package manager and systemd. The roles skip what is already there.
+# One call is faster than every role querying the package manager and systemd. The roles skip what is already there.
 - name: Collect the installed packages and running services
   pgha.cluster._node:
     call: common.deploy.host_state.read
@@ -11,10 +11,8 @@
       start_policy: "{{ __host_start_policy }}"
       filter_probe: "{{ __host_filter_probe }}"
       moving: "{{ host_moving_addresses }}"
-  register: __host_info
-
-- name: Share them with the other roles
-  ansible.builtin.set_fact:
-    host_installed: "{{ __host_info.installed }}"
-    host_running: "{{ __host_info.running }}"
-    host_process_group: "{{ __host_info.process_group }}"
+  register:
+    __host_info: _task.result
+    host_installed: _task.result.installed | default('')
+    host_running: _task.result.running | default('')
+    host_process_group: _task.result.process_group | default('')

@@ -30,17 +30,17 @@
 
 # A container shares its host's kernel, so only its network settings are its own.
 - name: Apply the kernel settings
-  ansible.posix.sysctl:
-    name: "{{ item.name }}"
-    value: "{{ item.value }}"
-    # Compare with the running kernel too: an interrupted run may have written only the file.
-    sysctl_set: true
-    sysctl_file: /etc/sysctl.d/50-pgha.conf
-  loop: "{{ __host_sysctl | combine(__host_network_sysctl, host_sysctl) | dict2items(key_name='name', value_name='value') }}"
-  loop_control:
-    label: "{{ item.name }}={{ item.value }}"
+  pgha.cluster._node:
+    call: common.deploy.host_state.set_kernel
+    with:
+      settings: >-
+        {{ __host_kernel_settings if __host_own_kernel
+        else __host_kernel_settings | dict2items | selectattr('key', 'in', __host_network_sysctl) | items2dict }}
+      file: /etc/sysctl.d/50-pgha.conf
+  vars:
+    __host_kernel_settings: "{{ __host_sysctl | combine(__host_network_sysctl, host_sysctl) }}"
   when:
-    - __host_own_kernel or (item.name in __host_network_sysctl and __host_info.network_settings_writable)
+    - __host_own_kernel or __host_info.network_settings_writable
     - not ansible_check_mode or 'procps' in host_installed.split()
 
 - name: Enable time synchronisation

@@ -4,8 +4,11 @@
   ansible.builtin.import_tasks: preflight.yml
   tags: [keepalived_preflight, keepalived_install, keepalived_configure, keepalived_service]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+# The package must not start it: it has no configuration yet, and its unit runs with whatever file it finds.
+- name: Install keepalived
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __keepalived_packages }}"
   tags: [keepalived_install]
 
 - name: Configure

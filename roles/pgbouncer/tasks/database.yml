@@ -16,8 +16,7 @@
           unless: "{{ __pgbouncer_look }}"
           parameters: {source: "{{ lookup('ansible.builtin.template', 'verifier.sql.j2') }}", user: "{{ pgbouncer_user }}"}
   become: true
-  register: __pgbouncer_functions
-
-- name: Record the databases that have the schema of 0.2.0
-  ansible.builtin.set_fact:
-    __pgbouncer_former: "{{ [] if ansible_check_mode else __pgbouncer_functions.found | selectattr('row.1') | map(attribute='database') }}"
+  register:
+    # The databases that have the schema of 0.2.0.
+    __pgbouncer_former: >-
+      [] if ansible_check_mode else _task.result.found | default([]) | selectattr('row.1') | map(attribute='database')

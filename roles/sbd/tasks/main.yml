@@ -4,8 +4,10 @@
   ansible.builtin.import_tasks: preflight.yml
   tags: [sbd_preflight, sbd_install, sbd_configure, sbd_service]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Install sbd
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __sbd_packages }}"
   tags: [sbd_install]
 
 - name: Configure

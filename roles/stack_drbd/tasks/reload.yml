@@ -7,8 +7,7 @@
     tasks_from: configure_postgresql
     public: false
 
-- name: Reload settings that an interrupted run left pending
-  ansible.builtin.include_role:
-    name: pgha.cluster.common_pacemaker
-    tasks_from: reload_postgresql
-  when: __stack_drbd_reload_pending | bool
+- name: Reload pending settings
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ stack_drbd_discovered }}"

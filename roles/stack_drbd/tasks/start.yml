@@ -68,8 +68,8 @@
     - not (__stack_drbd_unit | bool)
     - (__stack_drbd_postgres.postgres | default(stack_drbd_discovered.postgres)).role | default('') == 'primary'
 
-- name: Reload settings that an interrupted run left pending
-  ansible.builtin.include_role:
-    name: pgha.cluster.common_pacemaker
-    tasks_from: reload_postgresql
-  when: __stack_drbd_active | bool and not (__stack_drbd_unit | bool) and __stack_drbd_reload_pending | bool
+- name: Reload pending settings
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ stack_drbd_discovered }}"
+  when: __stack_drbd_active | bool

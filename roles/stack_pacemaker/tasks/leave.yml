@@ -15,13 +15,8 @@
   loop: "{{ ['pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if pgha_topology.vote else []) + ['corosync'] }}"
 
 - name: Wait until PostgreSQL has stopped
-  pgha.cluster.postgres_info:
-    data_directory: "{{ postgresql_data_directory }}"
-    bin_directory: "{{ postgresql_bin_directory }}"
-    port: "{{ postgresql_port }}"
-    owner: postgres
-  register: __stack_pacemaker_left
-  until: not __stack_pacemaker_left.postgres.running
-  retries: "{{ stack_pacemaker_wait_seconds }}"
-  delay: 1
-  when: not ansible_check_mode
+  pgha.cluster._node:
+    call: postgres.provision.wait_until_stopped
+    with:
+      instance: {data_directory: "{{ postgresql_data_directory }}"}
+      seconds: "{{ stack_pacemaker_wait_seconds }}"

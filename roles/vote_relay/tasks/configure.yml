@@ -2,27 +2,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On a shared witness each cluster has its own relay and port.
 - name: Search for another cluster's relay on this port
-  ansible.builtin.command:
-    argv:
-      - grep
-      - --recursive
-      - --files-with-matches
-      - --include=*.cfg
-      - --exclude={{ __vote_relay_file | basename }}
-      - '^\s*bind .*:{{ vote_relay_port }}$'
-      - "{{ __vote_relay_directory }}"
-  changed_when: false
-  check_mode: false
-  # 2: this is the first relay, and there is no directory yet.
-  failed_when: __vote_relay_others.rc not in [0, 1, 2]
-  register: __vote_relay_others
+  pgha.cluster._node:
+    call: common.deploy.host_state.find
+    with:
+      directory: "{{ __vote_relay_directory }}"
+      pattern: "**/*.cfg"
+      line: '\s*bind .*:{{ vote_relay_port }}$'
+  register:
+    __vote_relay_others: _task.result.paths | default([]) | difference([__vote_relay_file])
 
 - name: Refuse a port that another cluster uses
   ansible.builtin.assert:
-    that: __vote_relay_others.stdout_lines | length == 0
+    that: __vote_relay_others | length == 0
     fail_msg: >-
       Port {{ vote_relay_port }} on {{ inventory_hostname }} is already used by
-      {{ __vote_relay_others.stdout_lines | join(', ') }}. Choose another one with pgha_relay_port.
+      {{ __vote_relay_others | join(', ') }}. Choose another one with pgha_relay_port.
     quiet: true
 
 # HAProxy validates the file before it is installed.

@@ -12,8 +12,6 @@
 
 # A freshly installed package has a default instance that serves nothing. An existing one may be in use, and is not touched.
 - name: Disable the default HAProxy instance
-  ansible.builtin.systemd_service:
-    name: haproxy.service
-    state: stopped
-    enabled: false
+  pgha.cluster.place:
+    services: [{name: haproxy.service, stop: true}]
   when: __vote_relay_install is changed and not ansible_check_mode

@@ -6,6 +6,7 @@
       - {path: "{{ __zookeeper_directory | dirname }}", state: directory, mode: "0755"}
       - {path: "{{ __zookeeper_directory }}", state: directory, mode: "0755"}
       - {path: "{{ __zookeeper_data }}", state: directory, owner: pgha-zookeeper, group: pgha-zookeeper, mode: "0700"}
+      - {path: "{{ __zookeeper_data }}/myid", mode: "0644", content: "{{ __zookeeper_names.index(inventory_hostname) + 1 }}\n"}
       - {path: "{{ __zookeeper_directory }}/ca.crt", mode: "0644", content: "{{ zookeeper_tls_ca_certificate }}"}
       - {path: "{{ __zookeeper_directory }}/zoo.cfg", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'zoo.cfg.j2') }}"}
       - {path: "{{ __zookeeper_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pgha-zookeeper.service.j2') }}"}
@@ -19,11 +20,3 @@
           ca_certificate: "{{ zookeeper_tls_ca_certificate }}"
           ca_key: "{{ zookeeper_tls_ca_key }}"
           renew: "{{ zookeeper_tls_renew }}"
-
-- name: Write the server id of ZooKeeper
-  ansible.builtin.copy:
-    dest: "{{ __zookeeper_data }}/myid"
-    content: "{{ __zookeeper_names.index(inventory_hostname) + 1 }}\n"
-    owner: root
-    group: root
-    mode: "0644"

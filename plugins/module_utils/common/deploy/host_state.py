@@ -1,14 +1,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the state of a host once, so that the roles can skip what is already done."""
+"""What the roles read of a host, so that they can skip what is already done, and its kernel settings."""
 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from ..calls import Result, reads
+from ..calls import BOOLEANS, Result, acts, reads
+from ..errors import PghaError
+from ..files import write_atomically
 from ..runner import output_of, run
 from ..system import host
 
@@ -69,3 +72,38 @@ def read(
         "network_settings_writable": os.access(NETWORK_SETTING, os.W_OK),
         "process_group": host.sees_processes(Path("/proc/mounts").read_text(encoding="utf-8", errors="replace")),
     }
+
+
+@reads
+def find(*, directory: Path, pattern: str, line: str = "") -> Result:
+    """Return the ``paths`` of the files that match a glob pattern, and have a line that begins with an expression."""
+    files = (path for path in sorted(directory.glob(pattern)) if path.is_file())
+    wanted = re.compile(f"^(?:{line})", re.MULTILINE)
+    return {"paths": [str(path) for path in files if not line or wanted.search(path.read_text(errors="replace"))]}
+
+
+def _with_setting(text: str, name: str, value: str) -> str:
+    changed, found = re.subn(rf"(?m)^[ \t]*{re.escape(name)}[ \t]*=.*$", lambda _line: f"{name}={value}", text)
+    return changed if found else f"{text.rstrip()}\n{name}={value}\n".lstrip()
+
+
+@acts
+def set_kernel(*, settings: dict[str, str], file: Path, check_mode: bool) -> Result:
+    """Apply settings to the running kernel, and store them for the next boot. Other lines of the file stay."""
+    before = after = file.read_text(encoding="utf-8") if file.exists() else ""
+    applied = []
+    for name, written in settings.items():
+        value = written.strip()
+        value = str(int(BOOLEANS[value.lower()])) if value.lower() in BOOLEANS else value
+        after = _with_setting(after, name, value)
+        # An interrupted run may have done only one of the two.
+        if run(["sysctl", "-n", name], timeout=SECONDS).stdout.split() != value.split():
+            applied.append(f"{name}={value}")
+    for assignment in () if check_mode else applied:
+        argv = ["sysctl", "-w", assignment]
+        # Some versions report a refusal with the exit status 0.
+        if (done := run(argv, timeout=SECONDS)).rc or done.stderr:
+            raise PghaError(f"The kernel refused {assignment}.", ran=argv, said=done.stderr)
+    if after != before and not check_mode:
+        write_atomically(file, after, 0o644)
+    return {"changed": bool(applied) or after != before, "applied": applied, "diff": {"before": before, "after": after}}

@@ -9,7 +9,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import provision
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 INITDB = 'draft=${0#--pgdata=}; mkdir "$draft" "$draft/global" && touch "$draft/global/pg_control"'
 
@@ -67,3 +70,29 @@ def test_the_stored_timeout_shrinks_only_when_allowed_and_never_changes_in_check
     assert not changes(5000, only_longer=True)
     assert changes(5000)
     assert file.read_text("utf-8") == "options=-cwal_sender_timeout=5000\n"
+
+
+def test_only_a_running_server_is_reloaded_and_waited_for():
+    with local_postgres() as server:
+        given = {"instance": {"data_directory": server.data, "bin_directory": server.bin}}
+        server.sql("ALTER SYSTEM SET work_mem = '7MB'")
+        assert run_call("postgres.provision.reload", given, check_mode=True)["skipped"]
+        assert run_call("postgres.provision.reload", given)["changed"]
+        wait_until(lambda: server.sql("SHOW work_mem") == "7MB", 60, "the setting is in effect")
+        assert "Timed out" in run_call("postgres.provision.wait_until_stopped", {**given, "seconds": 0})["msg"]
+        server.stop()
+        assert run_call("postgres.provision.wait_until_stopped", {**given, "seconds": 60}) == {"changed": False}
+        assert run_call("postgres.provision.reload", given) == {"changed": False}
+
+
+@pytest.mark.parametrize(("at_boot", "enabled"), [("enabled", ["postgresql@13-shop.service"]), ("disabled", [])])
+def test_other_instances_that_started_at_boot_still_do(tmp_path, monkeypatch, at_boot, enabled):
+    for name, start in {"15/main": "auto", "13/shop": "auto", "13/done": "auto", "14/off": "manual"}.items():
+        (tmp_path / name).mkdir(parents=True)
+        (tmp_path / name / "start.conf").write_text(f"# auto, manual or disabled\n{start}\n")
+    programs = FakePrograms(tmp_path / "bin", monkeypatch)
+    programs.add("systemctl", f'case "$2" in postgresql.service) echo {at_boot};; *done*) echo enabled;; esac')
+    for check_mode in (True, False):
+        result = provision.enable_other_instances(own="15-main", directory=tmp_path, check_mode=check_mode)
+        assert result["enabled"] == enabled
+    assert [call.split()[1] for call in programs.calls("systemctl") if call.startswith("enable")] == enabled

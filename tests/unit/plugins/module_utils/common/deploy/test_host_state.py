@@ -74,3 +74,40 @@ def test_a_failed_query_is_an_error(tmp_path: Path, word: str) -> None:
     with pytest.raises(PghaError, match="Could not query the state of the host") as refused:
         look(tmp_path, word)
     assert "failed" in str(refused.value.said)
+
+
+def test_files_are_found_by_name_and_by_a_line(tmp_path: Path) -> None:
+    (tmp_path / "directory.cfg").mkdir()
+    for name, text in {"a.cfg": "x\n  bind :80\n", "b.cfg": "# bind :80\n bind :800", "c": "bind :80"}.items():
+        (tmp_path / name).write_text(text)
+    assert len(host_state.find(directory=tmp_path, pattern="**/*.cfg")["paths"]) == 2
+    assert host_state.find(directory=tmp_path, pattern="*.cfg", line=r"\s*bind .*:80$")["paths"] == [
+        f"{tmp_path}/a.cfg"
+    ]
+    assert host_state.find(directory=tmp_path / "none", pattern="*")["paths"] == []
+
+
+def test_kernel_settings_are_applied_and_stored_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    kernel, file = {"vm.a": "60", "net.b": "1\t2", "net.c": "0"}, tmp_path / "50-pgha.conf"
+
+    def sysctl(argv: Sequence[str], **_options: Any) -> Completed:
+        name, _equals, value = argv[2].partition("=")
+        if name not in kernel:
+            return Completed(0, "", "No such file or directory")
+        kernel[name] = value or kernel[name]
+        return Completed(0, f"{kernel[name]}\n", "")
+
+    def apply(check_mode: bool = False, **more: str) -> dict[str, Any]:
+        settings = {"vm.a": "1", "net.b": "1 2", "net.c": "True", **more}
+        return host_state.set_kernel(settings=settings, file=file, check_mode=check_mode)
+
+    monkeypatch.setattr(host_state, "run", sysctl)
+    file.write_text("# mine\nvm.a = 5\nvm.other=3")
+    assert apply(check_mode=True) == apply()
+    assert file.read_text() == "# mine\nvm.a=1\nvm.other=3\nnet.b=1 2\nnet.c=1\n"
+    assert not apply()["changed"]
+    kernel["vm.a"] = "60"
+    assert (apply()["applied"], kernel["vm.a"]) == (["vm.a=1"], "1")
+    with pytest.raises(PghaError, match="refused typo=1"):
+        apply(typo="1")
+    assert "typo" not in file.read_text()
