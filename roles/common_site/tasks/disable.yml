@@ -8,8 +8,8 @@
     enabled: false
 
 - name: Drop the replication slots of the former peer
-  pgha.cluster._site:
-    state: alone
+  pgha.cluster._node:
+    call: site.calls.drop_peer_slots
 
 - name: Remove the credentials for the former source
   ansible.builtin.file:
