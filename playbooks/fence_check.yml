@@ -30,9 +30,8 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Gather platform facts
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", distribution]
+    - name: Reach the node
+      ansible.builtin.import_tasks: tasks/reach.yml
 
     - name: Read the status of the node
       ansible.builtin.include_role:

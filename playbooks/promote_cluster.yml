@@ -145,7 +145,9 @@
           ansible.builtin.import_tasks: tasks/stanza.yml
 
         - name: Start the timers
-          ansible.builtin.import_tasks: tasks/backup_timers.yml
+          ansible.builtin.include_tasks: tasks/pgbackrest.yml
+          vars:
+            __pgha_entry: timers
 
         - name: Back up the new timeline
           ansible.builtin.import_tasks: tasks/take_backup.yml

@@ -221,7 +221,9 @@
       register: __pgha_record
 
     - name: Start the timers on a new host
-      ansible.builtin.import_tasks: tasks/backup_timers.yml
+      ansible.builtin.include_tasks: tasks/pgbackrest.yml
+      vars:
+        __pgha_entry: timers
       when: not __pgha_record.stat.exists or 'backups' in __pgha_due
 
     - name: Back up the new timeline

@@ -41,5 +41,7 @@
         - "'archive_mode' in __pgha_restart_pending"
 
     - name: Start the timers
-      ansible.builtin.import_tasks: tasks/backup_timers.yml
+      ansible.builtin.include_tasks: tasks/pgbackrest.yml
+      vars:
+        __pgha_entry: timers
       when: "'backups' in __pgha_due"

@@ -200,7 +200,9 @@
             __pgha_upgrades_stanza: true
 
         - name: Start the timers
-          ansible.builtin.import_tasks: tasks/backup_timers.yml
+          ansible.builtin.include_tasks: tasks/pgbackrest.yml
+          vars:
+            __pgha_entry: timers
 
     - name: Finish on the nodes
       when: inventory_hostname in groups['pgha_database']

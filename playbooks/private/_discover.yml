@@ -11,9 +11,6 @@
     - name: Reach the node
       ansible.builtin.import_tasks: ../tasks/reach.yml
 
-    - name: Require Python 3.11
-      ansible.builtin.import_tasks: ../tasks/require_python.yml
-
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"

@@ -36,19 +36,13 @@
     __pgha_job: {host: "{{ __pgha_order.node }}", arguments: "{{ __pgha_order.arguments }}"}
   tasks:
     - name: Archive the current WAL file
-      ansible.builtin.command:
-        argv: [/usr/local/sbin/pgha-backup, "{{ __pgha_job_stanza }}", archive]
-      register: __pgha_archived
-      changed_when: false
-      check_mode: false
+      pgha.cluster._node:
+        call: backup.calls.archive_current_wal
+        with:
+          stanza: "{{ __pgha_job_stanza }}"
       when: inventory_hostname == __pgha_order.primary
 
-    - name: Warn if that has failed
-      pgha.cluster.warn:
-        msg: "{{ __pgha_archived.stdout }}"
-      when: __pgha_archived.stdout | default('') | length > 0
-
     - name: Run the job
-      ansible.builtin.include_tasks: ../tasks/backup_job.yml
+      ansible.builtin.import_tasks: ../tasks/backup_job.yml
       vars:
         __pgha_job_reads: true

@@ -11,13 +11,6 @@
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    # Reading the variable compiles the expression.
-    - name: Check pgha_status_query
-      ansible.builtin.assert:
-        that: pgha_config.status_query is string
-        quiet: true
-      when: pgha_config.status_query != ''
-
     - name: Reach the node
       ansible.builtin.import_tasks: ../tasks/reach.yml
       # A playbook that imports this one has already gathered them.

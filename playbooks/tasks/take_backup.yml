@@ -11,10 +11,10 @@
       host: "{{ pgha_topology.backup if pgha_config.repositories[__pgha_job_stanza].repository == 'host' else __pgha_backup_primary }}"
       arguments: [backup, "--type={{ __pgha_backup_kind }}"]
 
-# It also records the names of the tables, which find_transactions reads on a standby. Every node does this each minute.
+# find_transactions reads the names of the tables on a standby.
 - name: Update the status of the backups
-  ansible.builtin.command:
-    argv: [/usr/local/sbin/pgha-backup, "{{ item }}", check]
-  loop: "{{ __pgha_stanzas }}"
-  changed_when: false
+  pgha.cluster._node:
+    call: backup.calls.update_status
+    with:
+      stanzas: "{{ __pgha_stanzas }}"
   when: inventory_hostname in [__pgha_backup_primary] + __pgha_backup_standbys | default([])

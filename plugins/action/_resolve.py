@@ -17,7 +17,7 @@ from ansible.utils.vars import load_extra_vars
 from ..filter.configuration import KEYS
 from ..module_utils.common.errors import PghaError, system_refused
 from ..module_utils.inventory.schema import INVENTORY, PREFIX, RUN_OPTIONS
-from ..plugin_utils.controller_checks import ControllerChecks
+from ..plugin_utils.controller_checks import ControllerChecks, refuse_invalid_options
 from ..plugin_utils.variable_references import is_late, refuse_unresolvable
 
 ESSENTIAL = ("stack", "cluster_name", "replication_mode", "leaving", "topology", "capabilities", "expected")
@@ -57,6 +57,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         if "ansible_limit" in variables:
             return {"failed": True, "msg": LIMIT}
         try:
+            refuse_invalid_options(
+                self._templar.copy_with_new_env(available_variables=variables), load_extra_vars(self._loader)
+            )
             validates = arguments["validate"] and variables["inventory_hostname"] == "localhost"
             checked = self._validate(variables) if validates else {}
         except PghaError as error:
@@ -77,5 +80,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             load_extra_vars(self._loader),
         )
         warnings = refuse_unresolvable(templar, variables, extra_vars)
-        result = ControllerChecks(templar, extra_vars).inventory(templar.template(DEFERRED["servers"]), variables)
+        result = ControllerChecks(templar).inventory(templar.template(DEFERRED["servers"]), variables)
         return {"summary": result["lines"], "warnings": warnings + result["warnings"]}

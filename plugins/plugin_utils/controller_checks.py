@@ -40,13 +40,11 @@ def refuse_invalid_options(templar: Any, extra_vars: Mapping[str, Any]) -> None:
 class ControllerChecks:
     """The checks of one task. Its methods raise :class:`PghaError`."""
 
-    def __init__(self, templar: Any, extra_vars: Mapping[str, Any]) -> None:
+    def __init__(self, templar: Any) -> None:
         self._templar = templar
-        self._extra_vars = extra_vars
 
     def inventory(self, servers: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Check the variables of every host first."""
-        refuse_invalid_options(self._templar, self._extra_vars)
         groups = variables["groups"]
         nodes = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_database", ())]
         names = dict.fromkeys(name for group in OTHER_GROUPS for name in groups.get(group, ()))

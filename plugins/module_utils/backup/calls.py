@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbooks do with the backups of a node. All but :func:`run_job` run as ``postgres``."""
+"""What the playbooks do with the backups of a node. Those that call no ``pgha-backup`` run as ``postgres``."""
 
 from __future__ import annotations
 
@@ -8,18 +8,19 @@ from typing import Any, Literal
 
 from ..common.calls import Result, acts, reads
 from ..common.errors import PghaError
-from ..common.runner import run
+from ..common.runner import output_of, run
 from ..postgres import pgdata
 from ..runtime import detached
 from ..runtime.progress import last_line
 from . import new_cluster, restore
 from .config import config_of, load
-from .job import Job
+from .job import PROGRAM, Job
 from .pgbackrest import SETTLE_SECONDS, PgBackRest
 from .take import ensure_stanza
 from .target import Target
 
 WAIT_SECONDS = 10.0
+COMMAND_SECONDS = 3600.0
 
 
 @acts
@@ -32,6 +33,25 @@ def run_job(stanza: str, arguments: list[str], job: str, *, check_mode: bool) ->
         return {"changed": True, "lines": []}
     only_reads = arguments[0] == "search" or "--check" in arguments
     return {"changed": not only_reads, **Job(load(stanza), arguments, job, run).follow(WAIT_SECONDS)}
+
+
+def _pgha_backup(stanza: str, verb: str) -> str:
+    return output_of([PROGRAM, stanza, verb], f"pgha-backup {verb} has failed.", timeout=COMMAND_SECONDS).strip()
+
+
+@acts
+def update_status(stanzas: list[str]) -> Result:
+    """Check the repositories now, as a timer does each minute. It also records the names of the tables."""
+    for stanza in stanzas:
+        _pgha_backup(stanza, "check")
+    return {}
+
+
+@reads
+def archive_current_wal(stanza: str) -> Result:
+    """Make the primary archive its current WAL file. If that fails, what is in the archive can still be read."""
+    problem = _pgha_backup(stanza, "archive")
+    return {"warnings": [problem] if problem else []}
 
 
 def _count_backups(tool: PgBackRest, *, check_mode: bool) -> Result:
