@@ -37,8 +37,6 @@ STALLED_SECONDS = 60.0
 RELEASE_SECONDS = 900.0
 OPERATOR_SECONDS = 3600.0
 STOP_THE_SOURCE = "stop the source now"
-AWAITS_OPERATOR = "awaits-operator"
-"""A state file that exists while the source is watched, and the operator is to stop it."""
 AGAIN = "fix the cause, and run promote_cluster.yml again"
 
 
@@ -159,17 +157,13 @@ class Promotion:
         return answers
 
     def _await_operator(self, shutdown: source_stop.Shutdown) -> None:
-        def running() -> str:
-            if shutdown.watch(self.local().sender, self.survey.answers()):
-                return ""
-            mark.touch()
-            return STOP_THE_SOURCE
+        hosts = ", ".join(self.config.peer.hosts)
+        request = f"{STOP_THE_SOURCE}: shut down PostgreSQL on {hosts} in fast mode, and keep it from starting"
 
-        mark = self.config.file(AWAITS_OPERATOR)
-        try:
-            self._wait(running, OPERATOR_SECONDS)
-        finally:
-            mark.unlink(missing_ok=True)
+        def running() -> str:
+            return "" if shutdown.watch(self.local().sender, self.survey.answers()) else request
+
+        self._wait(running, OPERATOR_SECONDS)
         self._wait(lambda: "the stream has not ended" if self.local().streaming else "", STALLED_SECONDS)
 
     def _fetch_the_rest(self, identifier: str) -> list[str]:
@@ -267,7 +261,6 @@ class Promotion:
     def run(self, accept: Collection[str]) -> list[str]:
         """Promote the node, or complete its promotion; return what was done."""
         config, lines, keeps = self.config, [], KEEP_THIS_SITE in accept
-        config.file(AWAITS_OPERATOR).unlink(missing_ok=True)
         phase = config.state().phase
         if phase in (Phase.FOLLOWING, Phase.PROMOTING) or (keeps and phase is Phase.SUPERSEDED):
             try:
