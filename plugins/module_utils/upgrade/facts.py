@@ -46,7 +46,7 @@ class NodeFacts:
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:
-        """Read the result of the module pg_upgrade."""
+        """Read the result of ``node.major_upgrade.inspect``."""
         typed: dict[str, Any] = {
             "new": instance_of(data["new"]),
             "places": instance_of(data["places"]) if data.get("places") else None,

@@ -20,7 +20,7 @@ try:
 
     HAS_NETADDR = True
 except ImportError:
-    # The module cluster_check reports the missing library before it parses anything.
+    # The check of the inventory reports the missing library before it parses anything.
     HAS_NETADDR = False
 
 CIDR = re.compile(r"[0-9a-fA-F:.]+/[0-9]+")

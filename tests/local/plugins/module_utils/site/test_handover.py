@@ -238,7 +238,7 @@ def test_patroni_loses_its_permission_before_it_is_stopped(monkeypatch, tmp_path
     )
     manager.let_go()
     manager.begin()
-    assert seen == [("stop", False), ("start", True)]
+    assert seen == [("stop", False), ("enable", True)]
 
 
 def test_a_host_that_does_not_answer_is_an_answer_too(tmp_path):

@@ -3,13 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A way around postgresql_hba is refused only if it is new."""
 
-from dataclasses import asdict
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import check_access
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import host_entries_in
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import Entry
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy.deployed import host_entries_in
 
 NETWORKS = ["10.0.0.0/16"]
 LAYOUT = {
@@ -25,9 +24,11 @@ DEFAULTS = "hostssl all pgha_rewind,postgres all reject\nhostssl all all 10.0.0.
 
 
 def check(wanted, deployed, *, configured=True):
-    found = proxy_access.access(LAYOUT, [proxy_access.rules_of(host_entries_in(wanted))], NETWORKS, [])
+    found = proxy_access.access(
+        LAYOUT, [proxy_access.rules_of([Entry(**one) for one in host_entries_in(wanted)])], NETWORKS, []
+    )
     proxies = {name: {"configured": configured} for name in proxy_access.TITLES}
-    host = {"proxies": proxies, "hba": list(map(asdict, host_entries_in(deployed + DEFAULTS)))}
+    host = {"proxies": proxies, "hba": host_entries_in(deployed + DEFAULTS)}
     return check_access(list(map(str, found.bypasses)), LAYOUT, NETWORKS, [host])
 
 
