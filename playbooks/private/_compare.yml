@@ -10,10 +10,11 @@
   tasks:
     - name: Compare the host with its deploy record
       pgha.cluster.deploy_record:
-        state: compared
-        # A witness may serve several clusters.
-        path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        port: "{{ postgresql_port | default(5432) }}"
+        call: stacks.deploy_record.differences
+        with:
+          # A witness may serve several clusters.
+          path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+          port: "{{ postgresql_port | default(5432) }}"
       register: pgha_since
 
     - name: Decide whether there is anything to do

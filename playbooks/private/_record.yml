@@ -14,8 +14,9 @@
 
     - name: Write the deploy record
       pgha.cluster.deploy_record:
-        state: recorded
-        full: "{{ pgha_due.full }}"
-        # A witness may serve several clusters.
-        path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        port: "{{ postgresql_port | default(5432) }}"
+        call: stacks.deploy_record.write
+        with:
+          full: "{{ pgha_due.full }}"
+          # A witness may serve several clusters.
+          path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+          port: "{{ postgresql_port | default(5432) }}"

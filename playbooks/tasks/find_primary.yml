@@ -8,11 +8,10 @@
     public: true
 
 - name: Ask PostgreSQL for its role
-  pgha.cluster.postgres_info:
-    data_directory: "{{ postgresql_data_directory }}"
-    bin_directory: "{{ postgresql_bin_directory }}"
-    port: "{{ postgresql_port }}"
-    owner: postgres
+  pgha.cluster._node:
+    call: postgres.calls.read
+    with:
+      instance: "{{ __postgresql_instance }}"
   register: __pgha_postgres
   # Otherwise the discovered state is current. In check mode before the first deploy there is no PostgreSQL.
   when: "'nodes' in __pgha_due and not ansible_check_mode"

@@ -16,12 +16,12 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
-from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 
 from ..module_utils.inventory.schema import INVENTORY, PREFIX
 from ..module_utils.inventory.variables import canonical
 from ..plugin_utils.variable_references import CONTAINERS, references
+from . import _node
 
 HERE = Path(__file__).resolve().parents[2]
 MAGIC = CONTAINERS | {"environment", "omit", "pgha_config"}
@@ -55,8 +55,7 @@ def names() -> list[str]:
     """Return the names of the inventory variables, and of the variables in the roles' argument specs."""
     # The path of the secrets file differs between controllers. Its content is included instead.
     found = ({PREFIX + name for name in INVENTORY} | set(DERIVED)) - {"pgha_secrets_file"}
-    # No deploy runs the role lab.
-    for path in set(HERE.glob("roles/*/meta/argument_specs.yml")) - {HERE / "roles/lab/meta/argument_specs.yml"}:
+    for path in HERE.glob("roles/*/meta/argument_specs.yml"):
         entries = yaml_load(path.read_text("utf-8"))["argument_specs"].values()
         found.update(name for entry in entries for name in entry.get("options") or ())
     return sorted(found)
@@ -66,20 +65,22 @@ def _json(value: Any) -> bytes:
     return json.dumps(value, sort_keys=True, default=str).encode()
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
+# Now, because Ansible loads an action before it forks. Each host would otherwise read them again, for each task.
+own_digest()
+names()
+
+
+class ActionModule(_node.ActionModule):
     """Runs on the controller."""
 
-    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Add the digest to the arguments, and run the module."""
-        super().run(tmp, task_vars)
-        variables = task_vars or {}
-        asked = {name: self._value(variables[name], variables) for name in names() if name in variables}
-        asked |= {PREFIX + name: canonical(name, asked[PREFIX + name]) for name in INVENTORY if PREFIX + name in asked}
+    def call(self, name: str, arguments: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
+        """Add the inputs to the arguments."""
+        asked = {key: self._value(variables[key], variables) for key in names() if key in variables}
+        asked |= {PREFIX + key: canonical(key, asked[PREFIX + key]) for key in INVENTORY if PREFIX + key in asked}
         # With the secrets as the key, so that a host cannot guess a password from its hash.
-        key = _json(asked.get("pgha_secrets"))
-        inputs = {name: hmac.digest(key, _json(value), "sha256").hex()[:24] for name, value in asked.items()}
-        arguments = {**self._task.args, "asked": own_digest(), "inputs": inputs}
-        return dict(self._execute_module(module_args=arguments, task_vars=variables))
+        secret = _json(asked.get("pgha_secrets"))
+        inputs = {key: hmac.digest(secret, _json(value), "sha256").hex()[:24] for key, value in asked.items()}
+        return super().call(name, {**arguments, "asked": own_digest(), "inputs": inputs}, variables)
 
     def _value(self, given: Any, variables: dict[str, Any]) -> Any:
         """Return the templated value of a variable.

@@ -32,8 +32,7 @@ MISSING = re.compile(r"'([\w.-]+)' is undefined|has no attribute '([\w.-]+)'")
 
 @functools.cache
 def _specs() -> dict[str, Path]:
-    # No deploy runs the role lab.
-    return {f"{path.parts[-3]}_": path for path in ROLES.glob("*/meta/argument_specs.yml") if path.parts[-3] != "lab"}
+    return {f"{path.parts[-3]}_": path for path in ROLES.glob("*/meta/argument_specs.yml")}
 
 
 @functools.cache

@@ -13,7 +13,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common import calls
 
 from .house import ROOT, files, load, mappings, name_of
 
-PROVIDED = {"_node": {"check_mode", "token"}, "_check": {"check_mode", *_check.PROVIDED}}
+PROVIDED = {
+    "deploy_record": {"asked", "inputs"},
+    "_node": {"check_mode", "token"},
+    "_check": {"check_mode", *_check.PROVIDED},
+}
 
 
 def functions(call):
@@ -50,7 +54,10 @@ def test_each_call_has_the_arguments_of_its_function():
 
 
 def test_what_runs_on_a_host_imports_neither_ansible_nor_another_package():
-    modules = {"common.calls", *(name.rpartition(".")[0] for _where, name, _arguments in tasks("_node"))}
+    modules = {
+        "common.calls",
+        *(name.rpartition(".")[0] for _where, name, _arguments in (*tasks("_node"), *tasks("deploy_record"))),
+    }
     program = f"import sys; sys.path.insert(0, {str(ROOT / 'plugins')!r})\n"
     program += "".join(f"import module_utils.{module}\n" for module in sorted(modules))
     done = subprocess.run([sys.executable, "-I", "-S", "-c", program], capture_output=True, text=True, check=False)

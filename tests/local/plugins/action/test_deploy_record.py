@@ -24,12 +24,20 @@ CASES: list[tuple[dict[str, Any], bool]] = [
 def test_a_changed_variable_changes_the_inputs(tmp_path: Path) -> None:
     task = {"path": str(tmp_path / "record"), "trees": []}
     tasks = [
-        {"pgha.cluster.deploy_record": {"state": "recorded", **task}, "vars": {"postgresql_port": "{{ 5000 + 1 }}"}}
+        {
+            "pgha.cluster.deploy_record": {"call": "stacks.deploy_record.write", "with": task},
+            "vars": {"postgresql_port": "{{ 5000 + 1 }}"},
+        }
     ]
     for variables, _same in CASES:
-        compare = {"pgha.cluster.deploy_record": {"state": "compared", **task}, "vars": variables, "register": "found"}
+        compare = {
+            "pgha.cluster.deploy_record": {"call": "stacks.deploy_record.differences", "with": task},
+            "vars": variables,
+            "register": "found",
+        }
         tasks += [compare, show("found.differences")]
-    differences = evaluate(tmp_path, {"tasks": tasks})
+    # Without the programs that would ask the services of this machine.
+    differences = evaluate(tmp_path, {"tasks": tasks, "environment": {"PATH": str(tmp_path)}})
     assert [(variables, found == []) for (variables, _same), found in zip(CASES, differences, strict=True)] == CASES
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``deploy_record``: a deploy writes the record at its end, and the next one compares with it."""
+"""A deploy writes the record at its end, and the next one compares with it."""
 
 import os
 from collections.abc import Sequence
@@ -11,29 +11,33 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.modules import deploy_record
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks import deploy_record
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
-def test_a_record_matches_until_something_changes(tmp_path: Path) -> None:
+def test_a_record_matches_until_something_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(deploy_record, "run", lambda *_argv, **_options: Completed(1, "", ""))
     path, placed = tmp_path / "record.json", tmp_path / "placed"
     placed.write_text("one")
 
-    def asked(state: str, what: str = "a", *, check: bool = False) -> list[str]:
-        given = {"state": state, "asked": what, "path": str(path), "trees": [str(placed)], "port": 1}
-        result = deploy_record.work(given, lambda *_argv, **_options: Completed(1, "", ""), check=check)
+    def call(name: str, what: str = "a", *, check: bool = False) -> Any:
+        given = {"asked": what, "inputs": {}, "path": path, "trees": [placed]}
+        result = run_call(f"stacks.deploy_record.{name}", given, check_mode=check)
         assert result["changed"] is False
-        return list(result["differences"])
+        return result.get("differences")
 
     missing = ["no completed deploy is recorded"]
-    assert asked("recorded", check=True) == asked("compared") == asked("recorded") == missing
-    assert asked("compared") == []
+    call("write", check=True)
+    assert call("differences") == missing
+    call("write")
+    assert call("differences") == []
     assert path.stat().st_mode & 0o777 == 0o600
-    assert asked("compared", "b") != []
+    assert call("differences", "b") != []
     placed.write_text("two")
-    assert asked("compared") == [f"changed since the last deploy: {placed}"]
+    assert call("differences") == [f"changed since the last deploy: {placed}"]
     # A corrupt record counts as missing.
     path.write_text("")
-    assert asked("compared") == missing
+    assert call("differences") == missing
 
 
 CIB = """<cib epoch="{}"><configuration>
