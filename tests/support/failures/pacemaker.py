@@ -58,7 +58,7 @@ def must_accept_a_loss_by_name(cluster: Cluster) -> None:
     with back_alone(cluster) as (old, new, lost):
         other = cluster.playbooks.run("failover", pgha_target=new.name, pgha_accept_loss=old.name)
         assert other.rc != 0, "the name of another node was accepted"
-        assert re.search(r"n. is known to have is \d+ seconds old", other.output), other.output[-3000:]
+        assert re.search(rf"{new.name} is known to have is \d+ seconds old", other.output), other.output[-3000:]
         cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
         assert cluster.roles()[new.name] == "primary"
         assert new.ssh("test -e /var/lib/pgha/PGSQL.lock").rc == 0, "without PGSQL.lock it would return as a standby"
