@@ -146,7 +146,8 @@ def tasks_of(tasks: Any) -> Iterator[dict[str, Any]]:
         yield from (inherited | inner for listed in nested for inner in tasks_of(listed)) if nested else [task]
 
 
-def test_every_task_that_connects_has_the_session_options() -> None:
+def test_no_task_connects_by_itself() -> None:
+    """It would lack the session options, which ``gateway`` gives every connection."""
     connecting = [
         task
         for path in product("roles/*/tasks/*.yml", "roles/*/handlers/*.yml", "playbooks/**/*.yml")
@@ -154,9 +155,7 @@ def test_every_task_that_connects_has_the_session_options() -> None:
         if any(key.startswith("community.postgresql.") for key in task)
         or re.search(rf"\b({CLIENTS})\b", str(task.get("ansible.builtin.command", "")))
     ]
-    assert connecting
-    for task in connecting:
-        assert "pgha.cluster.session_options" in task.get("environment", {}).get("PGOPTIONS", ""), task["name"]
+    assert not connecting
 
 
 def test_every_script_that_calls_a_client_has_the_session_options() -> None:
