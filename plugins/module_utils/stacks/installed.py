@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.unknown import Unknown
+from ..migrations import instance_files
 from ..model.backups import SECOND
 from ..storage.drbd import exposure
 
@@ -136,7 +137,7 @@ class Host:
         if identity.get("pgha_storage") == "replicated":
             drbd = "etc/drbd.d/global_common.conf"
             yield "drbd_secret", self._find(drbd, r'^\s*shared-secret "(.*)";'), drbd
-        if directory := self._json(_NODE).get("config_directory"):
+        if directory := instance_files.of_node(self._json(_NODE)).get("config_directory"):
             yield self._whole(AUTHORITY, f"{directory}/pgha-ca.crt")
         else:
             # A major upgrade leaves the old version's directory behind.

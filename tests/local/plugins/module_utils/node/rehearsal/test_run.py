@@ -44,7 +44,7 @@ class Node:
 
     def shell(self, script):
         server = self.server
-        places = {"DATA": server.data, "CONF": server.data, "PGPASS": self.config.password_file}
+        places = {"DATA": server.data, "CONF": server.data, "PGPASS": self.config.instance.password_file}
         environment = {**os.environ, **places, "PGHOST": server.directory, "PGPORT": str(server.port)}
         subprocess.run(["sh", "-c", PRELUDE + script], env=environment, check=True)
 
@@ -92,9 +92,10 @@ def configure(server, name, authority):
     write(data / "pgpass", "*:*:*:*:secret\n")
     standby = {"bin_directory": str(server.bin), "user": "pgha_replication", "catalog_user": "pgha_rewind"}
     standby |= {"port": server.port, "sslrootcert": str(data / "pgha-ca.crt")}
-    instance = replace(server.instance, password_file=str(data / "pgpass"))
+    log = server.directory / f"{server.name}.log"
+    instance = replace(server.instance, password_file=str(data / "pgpass"), log_file=str(log))
     config = NodeConfig("local", name, "", instance=instance, peers=ADDRESSES, standby=standby)
-    server.must("pg_ctl", "start", "-D", data, "-l", server.directory / f"{server.name}.log")
+    server.must("pg_ctl", "start", "-D", data, "-l", log)
     return Node(server, config)
 
 
