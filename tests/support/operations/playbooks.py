@@ -23,7 +23,7 @@ from ..servers.lab import patient
 
 PROJECT = Path(__file__).resolve().parents[3]
 RECAP = re.compile(r"^(?P<host>\S+)\s+: ok=\d+\s+changed=(?P<changed>\d+)\s+unreachable=\d+\s+failed=\d+", re.MULTILINE)
-DECISION = re.compile(r"msg:\s+(?:- )?['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
+DECISION = re.compile(r"(?:msg:|\n +-) +['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
 FOLDED = re.compile(r"^ {4}(?:- |\w+: )[^|\n].*(?:\n {8}\S.*)+", re.MULTILINE)
 PLAY_SECONDS = 900.0
 PID_NAMESPACE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
