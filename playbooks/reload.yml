@@ -61,10 +61,8 @@
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: reload
 
-    - name: Read the state of the database nodes again
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: discover
+- name: Show the status
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Report pending restarts
   hosts: localhost
@@ -75,14 +73,11 @@
   tasks:
     - name: Find the settings that need a restart
       pgha.cluster._check:
-        call: operations.reload.check
+        call: operations.reload.report
         with:
-          command: "{{ pgha_config.expected.command }}"
+          expected: "{{ pgha_config.expected }}"
       register: pgha_reloaded
 
     - name: Show the pending settings and the next command
       ansible.builtin.debug:
-        msg: "{{ pgha_reloaded.waiting_lines }}"
-
-- name: Show the status
-  ansible.builtin.import_playbook: private/_status.yml
+        msg: "{{ pgha_reloaded.lines }}"

@@ -17,6 +17,7 @@
       vars:
         __pgha_entry: access
         __pgha_proxies: "{{ pgha_config.local_proxies | reject('in', __pgha_due) }}"
+      when: pgha_config.local_proxies | length > 0
 
     - name: Write pg_hba.conf, and reload
       ansible.builtin.include_role:

@@ -10,6 +10,10 @@
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
   tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: not __pgha_due | intersect(['hosts', 'locales'])
+
     - name: Prepare the host
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"

@@ -19,8 +19,9 @@
       ansible.builtin.import_tasks: ../tasks/read_identity.yml
 
     - name: Warn about an untested platform
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: pgha.cluster.common
+        rolespec_validate: false
 
     - name: Check that the node has its configured addresses
       ansible.builtin.assert:
@@ -39,31 +40,9 @@
     - name: Remember the state
       ansible.builtin.import_tasks: ../tasks/remember_state.yml
 
-    - name: Check who could connect through the proxies
+    - name: Check the settings of the proxies
       ansible.builtin.include_tasks: ../tasks/check_access.yml
       when: pgha_config.proxies.hosts | length > 0
-
-    # Only for a deploy: other playbooks get here after they have changed something.
-    - name: Check that the pool mode was chosen
-      when:
-        - __pgha_is_deploy | default(false) and 'pgbouncer' in pgha_config.local_proxies
-        - "'pool_mode' not in pgha_config.proxies.pgbouncer.settings"
-        # A new cluster has inherited nothing.
-        - >-
-          pgha_topology.database | map('extract', hostvars, ['stack_' ~ pgha_config.stack ~ '_discovered', 'postgres', 'role'])
-          | reject('eq', 'none') | list | length > 0
-      block:
-        - name: Read the pool mode of PgBouncer
-          pgha.cluster._node:
-            call: proxy.deployed.read
-          register: __pgha_pooler
-
-        - name: Refuse a pool mode that was only inherited
-          ansible.builtin.fail:
-            msg: "{{ __pgha_refusal }}"
-          vars:
-            __pgha_refusal: "{{ ([__pgha_pooler.proxies.pgbouncer] | pgha.cluster.pooling({})).refusal }}"
-          when: __pgha_refusal | length > 0
 
 - name: Check the identity of the hosts
   hosts: localhost

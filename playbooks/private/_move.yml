@@ -45,4 +45,6 @@
 
 - name: Let PgBouncer use the copied databases
   ansible.builtin.import_playbook: _application.yml
-  when: pgha_config.move | length > 0 and pgha_config.proxies.pgbouncer | length > 0
+  # With `when`, Ansible would start each of its tasks on each node, only to skip it.
+  vars:
+    __pgha_not_needed: "{{ not (pgha_config.move and pgha_config.proxies.pgbouncer) }}"

@@ -148,6 +148,10 @@
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: "'hosts' not in __pgha_due"
+
     - name: Remove the member
       ansible.builtin.include_role:
         name: pgha.cluster.etcd
@@ -155,5 +159,5 @@
       vars:
         etcd_name: "{{ pgha_config.cluster_name }}"
       when:
-        - "'hosts' in __pgha_due and 'etcd-server' in host_installed.split()"
+        - "'etcd-server' in host_installed.split()"
         - inventory_hostname not in pgha_config.etcd_layout.members | default({})

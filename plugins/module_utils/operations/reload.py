@@ -15,9 +15,8 @@ from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..migrations.lower_limits import refuse_lowered
 from ..model.cluster import ClusterState, NodeState
-from ..model.config import ClusterConfig
 from ..model.service import Role
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_discovered, read_observed
 from .reasons import SEE_STATUS, no_postgresql
 from .settings import refuse_too_few
 
@@ -55,13 +54,10 @@ def pending_restarts(cluster: ClusterState) -> dict[str, list[str]]:
 
 
 @reads
-def check(servers: list[dict[str, Any]], command: str = "ansible-playbook playbooks/") -> Result:
-    """Refuse a reload that would miss a node, and settings with which a standby would not start.
-
-    Right after a reload, the settings that are ``waiting`` are those that it could not apply.
-    """
-    cluster = read_discovered(servers, ClusterConfig(command=command))
-    verdict, play = reload_verdict(cluster), cluster.config.play
+def check(servers: list[dict[str, Any]]) -> Result:
+    """Refuse a reload that would miss a node, and settings with which a standby would not start."""
+    cluster = read_discovered(servers)
+    verdict = reload_verdict(cluster)
     if verdict.blocks:
         raise PghaError(
             "The reload is refused: " + " ".join(verdict.objections),
@@ -71,11 +67,14 @@ def check(servers: list[dict[str, Any]], command: str = "ansible-playbook playbo
     names = {node.name for node in cluster.nodes}
     refuse_lowered(cluster)
     refuse_too_few(cluster, names)
-    pending = pending_restarts(cluster)
+    return {"lines": [reason.message for reason in verdict.reasons]}
+
+
+@reads
+def report(observed: list[dict[str, Any]], expected: dict[str, Any]) -> Result:
+    """List the settings that are pending a restart. After a reload, these are the ones that it could not apply."""
+    cluster = read_observed(observed, expected)
+    if not (pending := pending_restarts(cluster)):
+        return {"lines": ["No setting is pending a restart: all of them are in effect."]}
     listed = [f"{name} is pending a restart on {', '.join(nodes)}" for name, nodes in pending.items()]
-    nothing = "No setting is pending a restart: all of them are in effect."
-    return {
-        "waiting": pending,
-        "lines": [reason.message for reason in verdict.reasons],
-        "waiting_lines": [*listed, f"next: {play('rolling_restart')}"] if pending else [nothing],
-    }
+    return {"lines": [*listed, f"next: {cluster.config.play('rolling_restart')}"]}
