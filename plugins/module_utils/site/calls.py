@@ -22,7 +22,7 @@ from ..runtime.progress import ProgressFile, last_line
 from ..runtime.site_state import Phase
 from . import copy, text_indexes
 from .config import SiteConfig, load
-from .promotion import AWAITS_OPERATOR, Promotion
+from .promotion import Promotion
 from .rehearsal import Rehearsal
 from .standby import Standby
 from .survey import Survey
@@ -124,11 +124,7 @@ def promote(accept: Sequence[str] = (), control_data: str = "", *, token: str) -
         return {"changed": True, "lines": _promotion(config, control_data).run(accept)}
 
     config.file("attended").touch()
-    result = _follow_job(config, ["promote", accept, control_data], job, token, config.file("progress"))
-    if "progress" in result and config.file(AWAITS_OPERATOR).exists():
-        hosts = ", ".join(config.peer.hosts)
-        result["progress"] = f"Stop PostgreSQL on {hosts} now, with a fast shutdown, and keep it from starting."
-    return result
+    return _follow_job(config, ["promote", accept, control_data], job, token, config.file("progress"))
 
 
 @acts
