@@ -51,7 +51,7 @@
     - name: Wait until the standby streams from the primary
       pgha.cluster._node:
         call: control.tasks.wait_for_standby
-        with: {limits: "{{ __pgha_limits }}"}
+        with: {limits: "{{ pgha_limits }}"}
       when: inventory_hostname == pgha_config.target
 
 - name: Show the status

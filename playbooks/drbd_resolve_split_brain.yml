@@ -48,15 +48,36 @@
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_split_brain: "{{ hostvars['localhost']['pgha_split_brain'] }}"
+    __pgha_copies: "{{ stack_drbd_copies_directory | default('/var/lib/pgha-copies') }}"
   tasks:
     - name: Stop if there is no split brain
       ansible.builtin.meta: end_host
       when: not pgha_split_brain.needed
 
-    - name: Resolve the split brain
-      ansible.builtin.include_role:
-        name: pgha.cluster.stack_drbd
-        tasks_from: resolve
+    - name: Discard the victim's changes
+      pgha.cluster._node:
+        call: control.tasks.discard_disk
+        with:
+          copies: "{{ __pgha_copies if pgha_config.keep_copy else '' }}"
+          limits: "{{ pgha_limits }}"
+      when: inventory_hostname == pgha_split_brain.victim
+      register: __pgha_discarded
+
+    - name: Reconnect the surviving node
+      pgha.cluster._node:
+        call: control.tasks.connect_disk
+        with: {limits: "{{ pgha_limits }}"}
+      when: inventory_hostname != pgha_split_brain.victim
+
+    - name: Wait until the disk is synchronized
+      pgha.cluster._node:
+        call: control.tasks.wait_for_standby
+        with: {limits: "{{ pgha_limits }}"}
+
+    - name: Show where the disk image is
+      ansible.builtin.debug:
+        msg: ["An image of the discarded disk is kept on {{ inventory_hostname }}, in {{ __pgha_copies }}."]
+      when: __pgha_discarded.copied_bytes | default(0) > 0
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

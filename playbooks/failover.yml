@@ -47,7 +47,7 @@
         call: control.tasks.failover
         with:
           lossy: "{{ hostvars['localhost']['pgha_failover']['may_lose_commits'] }}"
-          limits: "{{ __pgha_limits }}"
+          limits: "{{ pgha_limits }}"
           described:
             cluster: "{{ pgha_config.cluster_name }}"
             name: "{{ inventory_hostname }}"

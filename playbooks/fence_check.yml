@@ -87,7 +87,10 @@
         that: pgha_config.fence_test in groups['pgha_database']
         fail_msg: "{{ pgha_config.fence_test }} is not a database node. Set pgha_fence_test to one of: {{ groups['pgha_database'] | join(', ') }}."
 
+    - name: Refuse a stack without fence devices
+      ansible.builtin.fail:
+        msg: "The stack {{ pgha_config.stack }} has no fence devices. A primary that loses its lease demotes itself."
+      when: pgha_config.capabilities.lease
+
     - name: Fence the standby and wait until it rejoins
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: fence_test
+      ansible.builtin.import_tasks: tasks/fence_test.yml

@@ -125,7 +125,7 @@
         with:
           name: "{{ pgha_leaving }}"
           slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
-          limits: "{{ __pgha_limits }}"
+          limits: "{{ pgha_limits }}"
       throttle: 1
 
     - name: Show the next step

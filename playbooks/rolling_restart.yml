@@ -89,7 +89,7 @@
     - name: Restart the primary in place
       pgha.cluster._node:
         call: control.tasks.restart_primary
-        with: {limits: "{{ __pgha_limits }}"}
+        with: {limits: "{{ pgha_limits }}"}
       when: inventory_hostname == __pgha_order.in_place
 
 - name: Restart the standbys one at a time

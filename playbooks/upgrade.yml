@@ -226,7 +226,7 @@
         - name: Wait for the standbys
           pgha.cluster._node:
             call: control.tasks.wait_for_standby
-            with: {limits: "{{ __pgha_limits }}"}
+            with: {limits: "{{ pgha_limits }}"}
           when: __pgha_finished.role == 'standby'
 
     - name: Back up the new version

@@ -190,7 +190,8 @@ def command_line() -> Iterator[str]:
     yield "# pgha-agent"
     yield (
         "On the nodes of the stacks `keepalived` and `vote`. Members of the group `pgha-monitor` may run `status`, "
-        "`why` and `check`. The other commands need root."
+        "`why` and `check`. The other commands need root. "
+        "To pause, switch over or fail over, use [`pgha`](node-services.md)."
     )
     yield table(("Command", "Purpose"), ((f"`pgha-agent {verb}`", cli.HELP[verb]) for verb in arguments))
     yield "## Options"
@@ -200,7 +201,7 @@ def command_line() -> Iterator[str]:
     statuses = {
         0: ("success", "OK"),
         1: ("refused", "WARNING"),
-        2: ("usage error or timeout", "CRITICAL"),
+        2: ("usage error", "CRITICAL"),
         cli.DENIED: ("permission denied", "UNKNOWN"),
         cli.NO_RESPONSE: ("the agent does not respond", ""),
     }

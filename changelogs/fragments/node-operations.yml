@@ -9,9 +9,9 @@ minor_changes:
     from a playbook or from ``pgha``.
 removed_features:
   - >-
-    The commands ``pgha-agent pause``, ``pgha-agent resume``, ``pgha-agent switchover``, ``pgha-agent failover``, ``pgha-agent forget``,
-    ``pgha-agent init``, ``pgha-agent join`` and ``pgha-agent leave`` are gone, with the options ``--standby`` and ``--timeout``. Write ``pgha``
-    for ``pgha-agent`` in the first five; the playbooks do the others. ``pgha switchover`` and ``pgha failover`` check the preconditions of their
+    The commands ``pgha-agent pause``, ``pgha-agent resume``, ``pgha-agent switchover``, ``pgha-agent failover`` and ``pgha-agent forget`` are
+    gone, with the options ``--standby`` and ``--timeout``. Write ``pgha`` for ``pgha-agent``.
+    ``pgha switchover`` and ``pgha failover`` check the preconditions of their
     playbooks and ask for confirmation, so add ``--yes`` in a script. On a cluster without fence devices, add ``--peer-is-off`` to ``pgha failover``.
   - >-
     The entry points ``switchover``, ``failover``, ``rebuild_standby``, ``restart_standby``, ``joined``, ``halt``, ``forget`` and ``fence_test`` of

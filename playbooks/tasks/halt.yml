@@ -4,10 +4,10 @@
 - name: Prevent a promotion and an automatic rejoin
   pgha.cluster._node:
     call: control.tasks.suspend
-    with: {limits: "{{ __pgha_limits }}"}
+    with: {limits: "{{ pgha_limits }}"}
 
 - name: Stop PostgreSQL, and keep it stopped
   pgha.cluster._node:
     call: control.tasks.halt
-    with: {limits: "{{ __pgha_limits }}"}
+    with: {limits: "{{ pgha_limits }}"}
   throttle: 1

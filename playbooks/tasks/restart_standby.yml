@@ -17,7 +17,7 @@
         call: control.tasks.stop_standby
         with:
           whole_node: "{{ pgha_config.restart in ['corosync', 'os_updates', 'reboot'] }}"
-          limits: "{{ __pgha_limits }}"
+          limits: "{{ pgha_limits }}"
 
     - name: Update the PostgreSQL packages
       ansible.builtin.include_role:
@@ -44,15 +44,15 @@
     - name: Wait until the node has rejoined after the reboot
       pgha.cluster._node:
         call: control.tasks.wait_for_votes
-        with: {name: "{{ inventory_hostname }}", manager: "{{ pgha_config.capabilities.manager }}", limits: "{{ __pgha_limits }}"}
+        with: {name: "{{ inventory_hostname }}", manager: "{{ pgha_config.capabilities.manager }}", limits: "{{ pgha_limits }}"}
       when: pgha_config.restart in ['os_updates', 'reboot']
   always:
     - name: Return the standby to service
       pgha.cluster._node:
         call: control.tasks.start_standby
-        with: {limits: "{{ __pgha_limits }}"}
+        with: {limits: "{{ pgha_limits }}"}
 
 - name: Wait until it can take over
   pgha.cluster._node:
     call: control.tasks.wait_for_standby
-    with: {limits: "{{ __pgha_limits }}"}
+    with: {limits: "{{ pgha_limits }}"}

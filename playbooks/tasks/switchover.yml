@@ -10,7 +10,7 @@
         target: "{{ pgha_switchover.target }}"
         poolers: "{{ pgha_config.all_poolers }}"
         vips: "{{ pgha_topology.virtual }}"
-      limits: "{{ __pgha_limits }}"
+      limits: "{{ pgha_limits }}"
   when: inventory_hostname == pgha_switchover.target
 
 - name: Switch over
@@ -18,14 +18,14 @@
     - name: Hand over the primary role
       pgha.cluster._node:
         call: control.tasks.hand_over
-        with: {order: *order, limits: "{{ __pgha_limits }}"}
+        with: {order: *order, limits: "{{ pgha_limits }}"}
       register: __pgha_handed_over
       when: inventory_hostname == pgha_switchover.primary
   always:
     - name: Wait for the target
       pgha.cluster._node:
         call: control.tasks.take_over
-        with: {order: *order, limits: "{{ __pgha_limits }}", ended: true}
+        with: {order: *order, limits: "{{ pgha_limits }}", ended: true}
       register: __pgha_taken_over
       when: inventory_hostname == pgha_switchover.target
 

@@ -37,7 +37,7 @@ __pgha_due: "{{ pgha_due.phases | default([]) }}"
 __pgha_follows: "{{ 'follow' in (hostvars['localhost'].pgha_data_plan.actions | default({})).values() }}"
 
 # How long an operation on a node waits. Zero selects the default of its cluster manager.
-__pgha_limits:
+pgha_limits:
   wait_seconds: "{{ lookup('ansible.builtin.vars', 'stack_' ~ pgha_config.stack | replace('vote', 'keepalived') ~ '_wait_seconds', default=0) }}"
   sync_seconds: "{{ stack_drbd_sync_seconds | default(0) }}"
 

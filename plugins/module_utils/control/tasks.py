@@ -18,11 +18,13 @@ from ..node import config
 from ..node.config import NodeConfig
 from ..node.managers.agent import AgentManager
 from ..node.managers.base import Limits, Manager, Report, Switchover, manager_of, wait_for
+from ..node.managers.disk import DiskManager
 from ..node.rejoin.ledger import LedgerFile
 from ..postgres import gateway, pgdata
 from ..postgres.contents import subscriptions
 from ..postgres.instance import Instance
 from ..postgres.pooler import Poolers
+from ..postgres.rebuild.clone import utc_stamp
 from ..runtime import detached
 from ..stacks import managers
 from . import jobs, operations
@@ -249,6 +251,33 @@ def forget(name: str, slot: str, limits: Limits | None = None) -> Result:
                 opened.cursor().execute(drop, [slot])
         manager.forget(name)
     return {"changed": True}
+
+
+def _disk(limits: Limits | None) -> tuple[NodeConfig, DiskManager]:
+    node, manager = _local(limits)
+    if not isinstance(manager, DiskManager):
+        raise PghaError(f"{node.name} has no DRBD disk.")
+    return node, manager
+
+
+@acts
+def discard_disk(copies: str, check_mode: bool, limits: Limits | None = None) -> Result:
+    """Give up this node's side of a split brain, after an image of it in the directory ``copies``, if one is named."""
+    node, manager = _disk(limits)
+    if copies and not check_mode:
+        Path(copies).mkdir(parents=True, exist_ok=True)
+        Path(copies).chmod(0o700)
+    image = f"{copies}/split-brain-{utc_stamp()}.img" if copies else ""
+    with exclusive(node):
+        return manager.reach("discarding", image=image, check_mode=check_mode)
+
+
+@acts
+def connect_disk(check_mode: bool, limits: Limits | None = None) -> Result:
+    """Let the surviving side of a split brain accept its peer again."""
+    node, manager = _disk(limits)
+    with exclusive(node):
+        return manager.reach("connected", check_mode=check_mode)
 
 
 @reads

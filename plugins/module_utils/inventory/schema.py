@@ -997,7 +997,7 @@ INTERNAL = frozenset(
     {
         "addition", "compared", "config", "new_paths", "replace_data", "restored",
         "data_plan", "drill", "due", "failover", "health_sources",
-        "leaving", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
+        "leaving", "limits", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
         "restart_order", "secrets", "since", "split_brain", "status", "switchover", "timeouts", "topology",
         "verify", "backup_order", "restore_order", "upgrade_order", "promotion",
     }

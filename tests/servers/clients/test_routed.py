@@ -30,14 +30,14 @@ def test_the_witness_prevents_a_failover_while_it_reaches_the_primary(clients: C
     standby = clients.other(primary)
     with proxies.writing(clients, "partition") as writers:
         # Without its agent, the primary cannot win by fencing first.
-        primary.must("pgha-agent pause")
+        primary.must("pgha pause")
         standby.must(f"ip route add blackhole {primary.address}")
         try:
             must_stay(lambda: primary.is_on() and clients.node_state(standby).role == "standby", 15, "no failover")
             assert "the witness still reaches the primary" in standby.must("pgha-agent why")
         finally:
             standby.ssh(f"ip route delete blackhole {primary.address}")
-            primary.ssh("pgha-agent resume")
+            primary.ssh("pgha resume")
         writers.wait_writes(time.monotonic())
     clients.wait_healthy()
 

@@ -18,7 +18,7 @@ NAMES = (
     "config=/etc/postgresql/$version/main; unit=postgresql@$version-main; "
     'owner="runuser -u postgres --"; bin=/usr/lib/postgresql/$version/bin; '
 )
-FORGET = "pgha-agent forget"
+FORGET = "pgha forget"
 STARTS = (
     "systemctl start $unit",
     "pg_ctlcluster $version main start",

@@ -115,7 +115,7 @@ def test_without_etcd_writes_go_on_and_a_switchover_works(cluster, application):
     ):
         run.must_stay(LONGER_THAN_A_FAILOVER)
         assert {"etcd_not_serving", "etcd_cannot_decide"} <= cluster.finding_codes()
-        run.primary.must("pgha-agent switchover", timeout=120)
+        run.primary.must("pgha switchover --yes", timeout=120)
         run.writes_return(steps.OUTAGE_SECONDS)
 
 

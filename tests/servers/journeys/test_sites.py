@@ -50,8 +50,8 @@ def test_nothing_else_promotes_a_standby_cluster(sites):
     standby = sites.standby
     refused = standby.playbooks.run("failover", pgha_target="db1")
     assert refused.rc and "This is a standby cluster" in refused.output
-    for verb in ("init", "failover"):
-        assert "standby cluster" in standby.servers()[0].ssh(f"pgha-agent {verb}").stderr
+    for command in ("pgha-agent init", "pgha failover --yes"):
+        assert "standby cluster" in standby.servers()[0].ssh(command).stderr
     refused = standby.playbooks.run("deploy", pgha_standby_of={})
     assert refused.rc and "names no peer" in refused.output
     refused = sites.promote(pgha_accept="source_down,data_loss")

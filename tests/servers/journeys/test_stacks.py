@@ -184,7 +184,7 @@ def test_a_primary_that_boots_with_a_standbys_state_file_keeps_its_commits(appli
             with faults.power_cut(new):
                 pass
         wait_until(lambda: '"reign": 0' in new.ssh(f"cat {RECORD}").stdout, 60, "the record is discarded")
-        wait_until(lambda: old.ssh("pgha-agent forget --stop").rc == 0, 60, "the old primary has given up its term")
+        wait_until(lambda: old.ssh("pgha forget --stop").rc == 0, 60, "the old primary has given up its term")
         cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
         cluster.playbooks.must("rebuild_standby", pgha_target=old.name)
 

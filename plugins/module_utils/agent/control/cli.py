@@ -11,7 +11,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import argparse
-import functools
 import json
 import os
 import sys
@@ -19,21 +18,16 @@ import sys
 from . import client
 
 DENIED, NO_RESPONSE = 3, 4
-"""Exit codes besides 1 (refused) and 2 (usage error or timeout). ``check`` uses the Nagios plugin codes."""
+"""Exit codes besides 1 (refused) and 2 (usage error). ``check`` uses the Nagios plugin codes."""
 
 HELP = {
     "run": "run the daemon (used by systemd)",
     "status": "show the state of this node and its peer",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "why": "show the last decision, the observation behind it, and recent events",
-    "pause": "take no action until resume, even after a restart or reboot",
-    "resume": "end a pause",
-    "switchover": "hand the primary role to the standby (run on the primary)",
-    "failover": "make this node the primary; commits that only the peer has are lost",
-    "forget": "give up this node's term and role, so that the peer can be primary; the data is kept",
-    "init": "start the first term with this node as primary (used by the deploy playbook)",
-    "join": "declare this node's data a copy of the primary (used by playbooks)",
-    "leave": "declare that this node is no longer a standby (used by playbooks)",
+    "init": "start the first term with this node as primary, as a deploy does",
+    "join": "declare this node's data a copy of the primary, as a rebuild does",
+    "leave": "declare that this node is no longer a standby, as a rebuild does",
 }
 
 
@@ -51,13 +45,6 @@ def parser() -> argparse.ArgumentParser:
         action="store_true",
         help="validate the configuration file and exit",
     )
-    for name in ("switchover", "failover"):
-        commands[name].add_argument("--timeout", type=float, default=60.0, help="seconds to wait")
-    commands["failover"].add_argument(
-        "--peer-is-off", action="store_true", help="skip fencing: you have verified that the peer is powered off"
-    )
-    commands["pause"].add_argument("--standby", action="store_true", help="refuse if this node is the primary")
-    commands["forget"].add_argument("--stop", action="store_true", help="also if it is a running primary, which stops")
     subjects = ("all", "agent", "lag", "redundancy", "fencing", "write", "alive")
     commands["check"].add_argument("subject", nargs="?", default="all", choices=subjects, help="what to check")
     for level in ("warning", "critical"):
@@ -151,22 +138,9 @@ def _check(options: argparse.Namespace) -> int:
     return level
 
 
-def _track(options: argparse.Namespace) -> int:
-    from .operation import OperationTracker  # noqa: PLC0415
-
-    ask = functools.partial(client.ask, options.run_directory)
-    tracker = OperationTracker(ask, (lambda _line: None) if options.json else _print)
-    more = {"seen_off": True} if getattr(options, "peer_is_off", False) else {}
-    status = tracker.track(options.verb, options.timeout, **more)
-    if options.json:
-        _print(json.dumps(tracker.result, indent=2))
-    return status
-
-
 def _simple_request(options: argparse.Namespace) -> int:
     """Send a request that is complete with its response."""
-    more = {flag: True for flag in ("standby", "stop") if getattr(options, flag, False)}
-    answer = client.ask(options.run_directory, options.verb, **more)
+    answer = client.ask(options.run_directory, options.verb)
     _print(json.dumps(answer) if options.json else ", ".join(f"{name}: {value}" for name, value in answer.items()))
     return 0
 
@@ -176,6 +150,4 @@ _VERBS = {
     "status": _show,
     "check": _check,
     "why": _show,
-    "switchover": _track,
-    "failover": _track,
 }

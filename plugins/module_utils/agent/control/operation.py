@@ -42,7 +42,6 @@ class OperationTracker:
     ) -> None:
         self._ask, self._output, self._clock, self._pause = ask, output, clock, pause
         self._refused_since: float | None = None
-        self.result: dict[str, Any] = {}
 
     def track(self, requested: str, seconds: float, **more: object) -> int:
         """Send the request, watch until it ends, and return the exit code.
@@ -51,7 +50,6 @@ class OperationTracker:
         """
         asked = self._ask(requested, seconds=seconds, **more)
         last_event, began, deadline = asked["since"], asked["at"], self._clock() + seconds
-        self.result = {"wanted": requested, "phases": [], "ended": "", "milliseconds": None}
         while True:
             try:
                 answer = self._ask("events", since=last_event)
@@ -69,9 +67,7 @@ class OperationTracker:
             self._pause(POLL_SECONDS)
 
     def _phase(self, event: dict[str, Any], began: float) -> None:
-        phase = {"milliseconds": round((event["at"] - began) * 1000), "kind": event["kind"], "text": event["text"]}
-        self.result["phases"].append(phase)
-        self._output(f"{phase['milliseconds']:+6d} ms  {event['kind']}: {event['text']}")
+        self._output(f"{round((event['at'] - began) * 1000):+6d} ms  {event['kind']}: {event['text']}")
 
     def _end(self, requested: str, term: int, status: dict[str, Any] | None, began: float) -> int | None:
         if status is None:
@@ -80,11 +76,9 @@ class OperationTracker:
         if won:
             milliseconds = round((status["at"] - began) * 1000)
             where = status["name"] if requested == "failover" else status["peer"]
-            self.result |= {"ended": "done", "milliseconds": milliseconds, "primary": where}
             self._output(f"{milliseconds:+6d} ms  {where} is primary and accepts writes")
             return DONE
         if not status["wanted"] and not _changed(status, term):
-            self.result["ended"] = "given up"
             self._output(f"Aborted: {status['decision']['text']}.")
             return FAILED
         return self._refusal(status)
@@ -100,7 +94,6 @@ class OperationTracker:
         return self._abort(status["decision"]["text"], FAILED)
 
     def _abort(self, why: str, status: int) -> int:
-        self.result["ended"] = "given up"
         try:
             self._ask("cancel")
         except (NoResponseError, RefusedError) as error:

@@ -42,7 +42,7 @@ def _notes(status: dict[str, Any]) -> list[str]:
     """Return the warnings that the operator must not miss."""
     found = []
     if status["paused"]:
-        found.append("PAUSED: no action is taken, even after a crash. To resume, run: pgha-agent resume")
+        found.append("PAUSED: no action is taken, even after a crash. To resume, run: pgha resume")
     if status["error"]:
         found.append(f"ERROR: {status['error']}")
     if status["missing_addresses"]:

@@ -54,7 +54,7 @@ def handover_blocker(o: Observation) -> str:
 def decide(o: Observation) -> Decision:
     """Return what to do now, and why."""
     if o.paused:
-        return no_action("paused", "pgha-agent is paused: run pgha-agent resume")
+        return no_action("paused", "pgha-agent is paused: run pgha resume")
     if o.record_outdated:
         return Decision(Action.FORGET, "outdated", "the state file is a standby's, but the data is a primary's")
     newer = _newer_term(o)

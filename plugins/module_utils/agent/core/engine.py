@@ -245,7 +245,7 @@ class Engine:
         if not stop and (o is None or o.postgres is not Postgres.STOPPED):
             raise PghaError(
                 "PostgreSQL is running on this node.",
-                next_step="if you give up the commits that only this node has: pgha-agent forget --stop",
+                next_step="if you give up the commits that only this node has: pgha forget --stop",
             )
         self._save(StateRecord())
         self._revoke_takeover()

@@ -197,7 +197,7 @@ class Handlers:
         site_state.refuse_start()
         role = self._engine.record.role
         if self._pause.on:
-            raise PghaError("pgha-agent is paused.", next_step="pgha-agent resume")
+            raise PghaError("pgha-agent is paused.", next_step="pgha resume")
         # A switchover that is only being prepared can be replaced: the standby may be lost during its checkpoint.
         if self.due_request and self.due_request != requested:
             raise PghaError(f"A {self.requested} is in progress.", next_step="pgha-agent status")

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...common.runner import Runner, output_of
 from ...pacemaker import cib, parse
 from ...pacemaker.changes import clear_failures
@@ -34,20 +36,25 @@ class DiskManager(PacemakerManager):
         found = cib.read(self._gateway.query_cib()).find(name)
         return None if found is None else Drbd(self._run, found.attrib["value"])
 
-    def _reach(self, state: str, seconds: float = 0) -> None:
-        if drbd := self._drbd():
-            wanted = {"state": state, "keep_copy": "", "wait": seconds or self.wait_seconds}
-            apply.work(wanted, drbd, None, check_mode=False)
+    def reach(self, state: str, seconds: float = 0, *, image: str = "", check_mode: bool = False) -> dict[str, Any]:
+        """Bring DRBD into a state of the module drbd_resource, and return its result. A shared disk has none.
+
+        :param image: where a disk is copied before its changes are discarded.
+        """
+        if (drbd := self._drbd()) is None:
+            return {"changed": False}
+        wanted = {"state": state, "keep_copy": image, "wait": seconds or self.wait_seconds}
+        return apply.work(wanted, drbd, None, check_mode)
 
     def resynchronize(self, *, everything: bool) -> None:
         """Make this disk a copy of the primary's. A split brain stays: the operator must choose the victim."""
-        self._reach("connected")
+        self.reach("connected")
         # A full resynchronization includes the blocks that a verification found to differ.
-        self._reach("invalidated" if everything else "repaired")
+        self.reach("invalidated" if everything else "repaired")
 
     def wait_until_admitted(self, standby: str) -> None:
         """Wait until the disks are synchronized."""
-        self._reach("synchronized", self._sync_seconds)
+        self.reach("synchronized", self._sync_seconds)
 
     def wait_for_primary(self) -> str:
         """Wait until the last resource of the service runs. After a power loss that includes the crash recovery."""
@@ -79,7 +86,7 @@ class DiskManager(PacemakerManager):
             # This blocks the promotion, which would follow as soon as the disk is UpToDate. After an interruption at
             # that point, the returning peer would take the service over, and everything written since would be lost.
             apply.claim(drbd, self._gateway, CLONE, self._config.name)
-            self._reach("vouched")
+            self.reach("vouched")
             # The lost node returns with its own CIB, in which it may be the only node that can be promoted.
             apply.claim(drbd, self._gateway, CLONE, self._config.name)
         clear_failures(self._gateway, GROUP, self._config.name, self.wait_seconds)

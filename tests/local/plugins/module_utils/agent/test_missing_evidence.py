@@ -12,10 +12,12 @@ from pathlib import Path
 import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import privileged_helper
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import cli
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Action, PeerState, Postgres, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.protocol import PeerSession, sign
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import of_control
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent import AgentManager
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import Answer, ping_tcp
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import (
     agents,
@@ -83,12 +85,14 @@ def test_what_an_earlier_release_wrote_since_counts(running):
     assert restart(running, 1, {"owner": "", "reign": 5})["reign"] == 5
 
 
-def test_a_running_primary_forgets_its_term_only_on_request_and_without_a_standby(running, capsys):
-    forget = ["forget", "--run-directory", running[0].run_directory]
-    assert cli.main([*forget, "--stop"]) == 1
-    assert "are replicating" in capsys.readouterr().err
+def test_a_running_primary_forgets_its_term_only_on_request_and_without_a_standby(running):
+    forget = AgentManager(NodeConfig("demo", "n1", "vote"), running[0].run_directory).forget_term
+    with pytest.raises(PghaError, match="are replicating"):
+        forget(stop=True)
     restart(running, 0, {})
-    assert (cli.main(forget), cli.main([*forget, "--stop"])) == (1, 0)
+    with pytest.raises(PghaError, match="forget --stop"):
+        forget(stop=False)
+    forget(stop=True)
     wait_until(lambda: Action.STOP in running[0].server.done, "PostgreSQL is stopped")
     assert restart(running, 0, {})["reign"] == 0
 

@@ -110,7 +110,7 @@ def test_refusals_and_their_explanation(pair):
     (pair.directory / "primary.paused").touch()
     assert "in maintenance mode" in pair.pgha("switchover -y --accept slot_left_behind", 1)
     why = pair.pgha("why", 0)
-    assert "why: it has every acknowledged commit" in why and "pgha-agent resume" in why and "pgha-observer" in why
+    assert "why: it has every acknowledged commit" in why and "pgha resume" in why and "pgha-observer" in why
     assert not pair.promoted()
 
 

@@ -61,4 +61,4 @@ def test_a_primary_may_be_released_from_a_standby_lost_with_its_fence_device() -
     silent = {"fresh": False, "silent_for": 9.0, "heard": None}
     lost = view_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
     alone = status([replace(N1, crm=lost), gone("n2")], AGENTS)
-    assert "yourself that n2 is off, on n1: pgha-agent failover --peer-is-off" in str(alone["next"])
+    assert "yourself that n2 is off, on n1: pgha failover --peer-is-off" in str(alone["next"])

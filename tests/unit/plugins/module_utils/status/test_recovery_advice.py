@@ -183,7 +183,7 @@ def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first(
     seen = [Answer(one["name"], True, one["postgres"], view, {}, ()) for one in servers]
     report = status(seen, replace(EXPECTED, stack="vote"))
     (step,) = (one for one in report["next"] if "failover.yml" in one)
-    assert re.search(r"on n1: pgha-agent forget; then .*pgha_target=n2$", step)
+    assert re.search(r"on n1: pgha forget; then .*pgha_target=n2$", step)
 
 
 def test_no_failover_is_urged_while_the_cluster_manager_may_promote_a_node() -> None:

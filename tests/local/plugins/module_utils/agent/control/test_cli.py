@@ -13,6 +13,11 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import cli, client
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import RefusedError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent import AgentManager
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.base import Switchover
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import RunningAgent, agents, settings, wait_until
 
 SLOW_TO_LOAD = {"psycopg2", "urllib.request", "dataclasses", "subprocess", "email", "typing", "ssl", "threading"}
@@ -37,6 +42,10 @@ def call(agent: RunningAgent, *arguments: str) -> int:
     return cli.main([*arguments, "--run-directory", agent.run_directory])
 
 
+def manager(agent):
+    return AgentManager(NodeConfig("demo", "", "vote"), agent.run_directory)
+
+
 def test_status_as_text_and_as_json(pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]) -> None:
     assert call(pair[0], "status") == 0
     assert "n1: out in term 0, PostgreSQL stopped" in capsys.readouterr().out
@@ -54,27 +63,27 @@ def test_init_join_and_switchover(pair: list[RunningAgent], capsys: pytest.Captu
     assert call(one, "init") == 1
     assert call(one, "check", "redundancy") == 0
     capsys.readouterr()
-    assert call(one, "switchover", "--timeout", "10") == 0
+    order = Switchover("n1", "n2", Poolers([]), [], print)
+    manager(one).hand_over(order)
     assert " ms  n2 is primary and accepts writes" in capsys.readouterr().out
-    assert call(one, "switchover", "--timeout", "10") == 1
-    assert "This node is not the primary" in capsys.readouterr().err
+    with pytest.raises(PghaError, match="This node is not the primary"):
+        manager(one).hand_over(order)
     assert call(two, "leave") == 1
-    assert call(two, "pause", "--standby") == 1
-    wait_until(lambda: one.status()["redundant"], "n1 is a standby")
-    assert call(two, "switchover", "--timeout", "10", "--json") == 0
-    assert json.loads(capsys.readouterr().out)["primary"] == "n1"
+    with pytest.raises(PghaError, match="primary"):
+        manager(two).stop_standby(whole_node=False)
+    manager(two).wait_until_admitted("n1")
+    assert manager(one).wait_for_primary() == "n2"
 
 
 def test_pause_resume_and_why(pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]) -> None:
-    assert call(pair[0], "pause") == 0
-    assert capsys.readouterr().out == "paused: True\n"
+    manager(pair[0]).set_paused(True)
     wait_until(lambda: pair[0].status()["decision"]["reason"] == "paused", "it is paused")
     assert call(pair[0], "why") == 0
     message = capsys.readouterr().out
     assert message.startswith("nothing: pgha-agent is paused")
     assert "Observation at that decision" in message
     assert call(pair[0], "check", "agent") == 1
-    assert call(pair[0], "resume", "--json") == 0
+    manager(pair[0]).set_paused(False)
     assert call(pair[0], "why", "--json") == 0
 
 
@@ -110,7 +119,7 @@ def test_without_an_agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsy
     assert cli.main(["check", *there]) == 2
     assert "CRITICAL - pgha-agent does not respond" in capsys.readouterr().out
     assert cli.main(["status", *there]) == cli.NO_RESPONSE
-    assert cli.main(["pause", *there]) == cli.NO_RESPONSE
+    assert cli.main(["leave", *there]) == cli.NO_RESPONSE
 
 
 def test_the_daemon_exits_on_an_unusable_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

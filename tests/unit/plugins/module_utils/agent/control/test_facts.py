@@ -230,7 +230,7 @@ def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
     ("view", "problem", "step"),
     [
         ({"cluster_running": False}, "pgha-agent is not running on n2", "on n2: systemctl start pgha-agent"),
-        (view_of({**STANDBY, "paused": True}), "n2 is in maintenance mode", "on n2: pgha-agent resume"),
+        (view_of({**STANDBY, "paused": True}), "n2 is in maintenance mode", "on n2: pgha resume"),
     ],
 )
 def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str) -> None:
@@ -253,7 +253,7 @@ def test_a_lost_primary_is_confirmed_with_the_agent_command() -> None:
     assert "yourself" not in str(report["next"])
     bare = status(servers, replace(EXPECTED, fenced=frozenset(), mode="strict"))
     assert "it has no fence device" in str(bare["problems"])
-    assert "yourself that n1 is off, on the node to be promoted: pgha-agent failover" in str(bare["next"])
+    assert "yourself that n1 is off, on the node to be promoted: pgha failover" in str(bare["next"])
     assert "stonith" not in str([report, bare])
 
 
@@ -309,7 +309,7 @@ def test_a_failover_advises_the_agent_command() -> None:
     verdict = failover_verdict(discover(found, quorum=True), "n2", "")
     text = " ".join(reason.message for reason in verdict.reasons)
     assert verdict.blocks
-    assert "pgha-agent failover" in text
+    assert "pgha failover" in text
     assert "stonith_admin" not in text
 
 

@@ -51,20 +51,19 @@ class Agent:
 
 def test_each_phase_is_printed_until_the_peer_accepts_writes() -> None:
     agent = Agent(IN_PROGRESS, OFFERED, YIELDED, HANDED_OVER)
-    status, tracker = agent.track()
+    status, _tracker = agent.track()
     assert status == DONE
     assert agent.said[0] == "   +10 ms  decided: step 1"
     assert agent.said[-1] == "  +800 ms  n2 is primary and accepts writes"
-    assert len(tracker.result["phases"]) == 4
-    assert tracker.result["milliseconds"] == 800
+    assert len(agent.said) == 5
     assert "cancel" not in agent.asked
 
 
 def test_a_failover_ends_when_this_node_accepts_writes() -> None:
     won = some_status(reign=4, at=102.0)
     agent = Agent(some_status(wanted="failover", role="standby", write=False), won)
-    status, tracker = agent.track("failover")
-    assert (status, tracker.result["primary"], tracker.result["milliseconds"]) == (DONE, "n1", 2000)
+    status, _tracker = agent.track("failover")
+    assert (status, agent.said[-1]) == (DONE, " +2000 ms  n1 is primary and accepts writes")
 
 
 def test_an_unchanged_term_is_not_a_success() -> None:
@@ -74,8 +73,8 @@ def test_an_unchanged_term_is_not_a_success() -> None:
 
 def test_a_cancelled_offer_is_a_failure() -> None:
     agent = Agent(OFFERED, some_status(wanted=""))
-    status, tracker = agent.track()
-    assert (status, tracker.result["ended"]) == (FAILED, "given up")
+    status, _tracker = agent.track()
+    assert (status, agent.said[-1].split(":")[0]) == (FAILED, "Aborted")
 
 
 def test_a_lasting_refusal_cancels_the_request() -> None:

@@ -1,14 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Power-cycles the standby `pgha_fence_test` from this node and waits until it rejoins. Needs the facts of `observe`.
+# Power-cycles the standby `pgha_fence_test` from this node and waits until it rejoins. Needs the facts of `observe`. pgha-agent may fence it a
+# second time, which is harmless.
 #
-# A node also drops out when its agent is silent for another reason, so only a new boot time proves that the device belongs to it.
-# The local pgha-agent may fence the silent standby a second time, which is harmless.
+# A node that is told it was fenced leaves the cluster even if the device switched off another machine. Only a new boot time proves
+# that the device belongs to it.
 - name: Read the boot time of the standby
   ansible.builtin.command:
     argv: &started [systemctl, show, --property=UserspaceTimestamp, --property=UserspaceTimestampMonotonic]
   delegate_to: "{{ pgha_config.fence_test }}"
-  register: __common_agent_started_before
+  register: __pgha_started_before
   changed_when: false
   check_mode: false
 
@@ -16,27 +17,27 @@
   pgha.cluster.fence_check:
     devices: "{{ fencing_primitives }}"
     self: "{{ inventory_hostname }}"
-    manager: agent
+    manager: "{{ pgha_config.capabilities.manager }}"
     test: "{{ pgha_config.fence_test }}"
     unproven: "{{ pgha_config.fence_test_unproven }}"
-  register: __common_agent_tested
+  register: __pgha_tested
 
 - name: Wait until the standby is reachable
   ansible.builtin.wait_for_connection:
-    timeout: "{{ __common_agent_wait_seconds }}"
+    timeout: "{{ pgha_limits.wait_seconds or 300 }}"
   delegate_to: "{{ pgha_config.fence_test }}"
 
 - name: Read the boot time of the standby again
   ansible.builtin.command:
     argv: *started
   delegate_to: "{{ pgha_config.fence_test }}"
-  register: __common_agent_started_after
+  register: __pgha_started_after
   changed_when: false
   check_mode: false
 
 - name: Check that the standby was rebooted
   ansible.builtin.assert:
-    that: __common_agent_started_before.stdout != __common_agent_started_after.stdout
+    that: __pgha_started_before.stdout != __pgha_started_after.stdout
     quiet: true
     fail_msg: >-
       The fence device reported {{ pgha_config.fence_test }} as off, but the node did not reboot: the device controls another
@@ -44,13 +45,24 @@
   when: not ansible_check_mode
 
 - name: Record the tested fence device
-  pgha.cluster._node:
-    call: agent.control.deploy.note
-    with:
-      name: "{{ pgha_config.fence_test }}"
-      attributes:
-        pgha-fence-tested: "{{ __common_agent_tested.fencing[pgha_config.fence_test].fingerprint }}"
-  when: __common_agent_tested.fencing[pgha_config.fence_test].fingerprint | length > 0
+  vars:
+    # A node that has only a watchdog has none.
+    __pgha_fingerprint: "{{ __pgha_tested.fencing[pgha_config.fence_test].fingerprint | default('') }}"
+  when: __pgha_fingerprint | length > 0
+  block:
+    - name: Record it in the CIB
+      pgha.cluster.crm_node:
+        name: "{{ pgha_config.fence_test }}"
+        attributes: {pgha-fence-tested: "{{ __pgha_fingerprint }}"}
+      when: not pgha_config.capabilities.agent
+
+    - name: Record it for pgha-agent
+      pgha.cluster._node:
+        call: agent.control.deploy.note
+        with:
+          name: "{{ pgha_config.fence_test }}"
+          attributes: {pgha-fence-tested: "{{ __pgha_fingerprint }}"}
+      when: pgha_config.capabilities.agent
 
 - name: Show the result of the fence test
   ansible.builtin.debug:
