@@ -9,7 +9,7 @@ module: _check
 short_description: Call a function of this collection on the controller
 description:
   - Runs it in Ansible's own process, with the state that the playbook has read from the nodes.
-  - First refuses unknown or invalid options on the command line, and an operation that a standby cluster does not allow.
+  - First refuses a wrong option on the command line, and an operation that a standby cluster does not allow.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal

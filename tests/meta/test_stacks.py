@@ -77,7 +77,7 @@ def test_a_role_reads_no_internal_variable_of_another_stack(role: str) -> None:
 def test_both_agent_stacks_have_the_same_defaults() -> None:
     defaults = house.load(house.ROOT / "roles/stack_keepalived/defaults/main.yml")
     shared = (house.ROOT / "roles/common_agent/vars/main.yml").read_text(encoding="utf-8")
-    for name in set(defaults) - {"stack_keepalived_router_id"}:
+    for name in set(defaults) - {"stack_keepalived_router_id", "stack_keepalived_wait_seconds"}:
         assert f"{name} | default({str(defaults[name]).strip('{ }')})" in shared
 
 

@@ -4,7 +4,7 @@
 - name: Let the cluster manager start the restored data
   pgha.cluster._node:
     call: control.tasks.resume
-    with: {restored: "{{ pgha_restored }}", limits: "{{ pgha_limits | default({}) }}"}
+    with: {restored: "{{ pgha_restored }}", limits: "{{ pgha_limits }}"}
 
 - name: Load the PostgreSQL variables
   ansible.builtin.import_tasks: postgresql_vars.yml

@@ -4,7 +4,7 @@
 - name: Wait until PostgreSQL accepts writes
   pgha.cluster._node:
     call: control.tasks.wait_for_writes
-    with: {limits: "{{ pgha_limits | default({}) }}"}
+    with: {limits: "{{ pgha_limits }}"}
 
 - name: Create the cluster's database roles
   ansible.builtin.import_role:
@@ -22,4 +22,4 @@
 - name: Wait until pgha-agent reports the node as primary
   pgha.cluster._node:
     call: control.tasks.wait_for_primary
-    with: {limits: "{{ pgha_limits | default({}) }}"}
+    with: {limits: "{{ pgha_limits }}"}

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The public names of these settings apply to both stacks. The fallbacks serve the vote stack, and equal the defaults of stack_keepalived.
 __common_agent_port: "{{ stack_keepalived_agent_port | default(5480) }}"
-__common_agent_wait_seconds: "{{ stack_keepalived_wait_seconds | default(180) }}"
 __common_agent_relay: "{{ stack_keepalived_relay | default([]) }}"
 __common_agent_timeouts: "{{ stack_keepalived_timeouts | default(none | pgha.cluster.timeouts(stack='keepalived')) }}"
 # The node state, as the stack role has stored it.

@@ -9,7 +9,7 @@
         how: "{{ pgha_config.rebuild }}"
         max_rate: "{{ pgha_config.clone_max_rate }}"
         after_restore: "{{ pgha_replace_data | default(false) }}"
-      limits: "{{ pgha_limits | default({}) }}"
+      limits: "{{ pgha_limits }}"
   register: __common_node_rebuilt
 
 - name: Show how the standby was built

@@ -4,4 +4,4 @@
 - name: Let the cluster manager start the restored data
   pgha.cluster._node:
     call: control.tasks.resume
-    with: {restored: "{{ pgha_restored }}", limits: "{{ pgha_limits | default({}) }}"}
+    with: {restored: "{{ pgha_restored }}", limits: "{{ pgha_limits }}"}

@@ -4,7 +4,7 @@
 - name: Wait until the service runs on one node
   pgha.cluster._node:
     call: control.tasks.wait_for_primary
-    with: {limits: "{{ pgha_limits | default({}) }}"}
+    with: {limits: "{{ pgha_limits }}"}
 
 - name: Read the state of PostgreSQL again
   pgha.cluster.postgres_info:

@@ -37,9 +37,6 @@ __stack_drbd_start_seconds: 14400
 # How long PostgreSQL may reject connections after its recovery.
 __stack_drbd_connect_seconds: 60
 __stack_drbd_active: "{{ stack_drbd_discovered.postgres.role | default('') == 'primary' }}"
-# An interrupted run has written files that the running PostgreSQL has not loaded, and this run notifies no handler.
-__stack_drbd_reload_pending: >-
-  {{ not ansible_check_mode and stack_drbd_discovered.postgres.running | default(false) and stack_drbd_discovered.postgres.reload_pending }}
 
 # Allowed sources per port when pgha_firewall is on. Corosync uses one port per link.
 __stack_drbd_ports:

@@ -106,7 +106,7 @@
 - name: Wait for the primary
   pgha.cluster._node:
     call: control.tasks.wait_for_primary
-    with: {limits: "{{ pgha_limits | default({}) }}"}
+    with: {limits: "{{ pgha_limits }}"}
   register: __stack_pacemaker_started
   when:
     - not ansible_check_mode and pgha_data_plan.actions[inventory_hostname] != 'follow'

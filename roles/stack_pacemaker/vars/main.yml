@@ -59,9 +59,6 @@ __stack_pacemaker_ports:
     ports: ["{{ postgresql_port | default(5432) }}"]
     sources: "{{ pgha_topology.all_addresses + pgha_config.client_networks }}"
 
-# An earlier run has changed files that the running PostgreSQL has not loaded.
-__stack_pacemaker_reload_pending: >-
-  {{ not ansible_check_mode and stack_pacemaker_discovered.postgres.running | default(false) and stack_pacemaker_discovered.postgres.reload_pending }}
 __stack_pacemaker_promoted_here: "{{ inventory_hostname in stack_pacemaker_discovered.crm.promoted | default([]) }}"
 
 __stack_pacemaker_hardware: "{{ stack_pacemaker_discovered.crm.hardware | default('') }}"

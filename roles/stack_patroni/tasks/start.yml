@@ -5,7 +5,7 @@
 - name: Remove an earlier cluster from ZooKeeper
   pgha.cluster._node:
     call: control.tasks.halt
-    with: {limits: "{{ pgha_limits | default({}) }}"}
+    with: {limits: "{{ pgha_limits }}"}
   when: __stack_patroni_action in ['initialise', 'adopt'] and not ansible_check_mode
 
 - name: Stop the PostgreSQL instance that the distribution started
