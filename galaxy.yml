@@ -16,7 +16,6 @@ dependencies:
   ansible.posix: ">=2.2.0"
   community.crypto: ">=3.6.0"
   community.general: ">=14.1.0"
-  community.postgresql: ">=5.1.0"
 build_ignore:
   - .*
   # What only developers need.

@@ -140,7 +140,7 @@ def test_move(sites, source):
         with subprocess.Popen(
             argv, env=standby.playbooks.environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log
         ) as run:
-            wait_until(lambda: "now, with a fast shutdown" in output.read_text(), 300, "it asks")
+            wait_until(lambda: "stop the source now" in output.read_text(), 300, "it asks")
             waits = "grep -q 'stop the source now' /var/lib/pgha-site/progress"
             assert any(server.ssh(waits).rc == 0 for server in standby.servers()), "it asks before it has caught up"
             source.must("systemctl stop postgresql@15-main")

@@ -112,7 +112,7 @@ def test_drill(cluster, application, home):
     [report] = home.glob("drill-*.json")
     assert [fault["rpo_commits"] for fault in json.loads(report.read_text())["faults"]] == [0] * 6
     # The drill would rebuild a former primary that does not rejoin by itself.
-    assert "Copy the primary's data" not in output
+    assert "Rewind or clone the node" not in output
 
 
 def test_switchover(cluster, application, home):

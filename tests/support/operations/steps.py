@@ -158,18 +158,20 @@ def must_rebuild_from_a_node(application: Application) -> None:
 
 
 def must_fail_over_without_a_peer(application: Application) -> None:
-    """The last primary returns alone from a power cut. It takes writes again once pgha failover has fenced its peer."""
+    """The primary loses power together with its BMC. The operator ends that incident with pgha alone."""
     cluster = application.cluster
-    with application.step("pgha failover") as run, faults.power_cut(run.standby):
-        wait_until(lambda: not cluster.standbys(run.primary), 60, "the primary is alone")
-        run.traffic.wait_writes(time.monotonic(), 60, "clients commit on the last node")
-        with faults.power_cut(run.primary):
-            pass
-        run.primary.wait_booted()
-        wait_until(lambda: run.primary.ssh("pgha failover --check", timeout=60).rc == 0, 120, "it may be promoted")
-        assert cluster.roles()[run.primary.name] != "primary"
-        assert "is the primary" in run.primary.must("pgha failover --yes", timeout=300)
-        run.traffic.wait_writes(time.monotonic(), 60, "clients commit again")
+    with application.step("pgha failover") as run:
+        old, new = run.primary, run.standby
+        with faults.bmc_blind(old), faults.power_cut(old):
+            wait_until(lambda: "fencing" in new.ssh("pgha events -n 5").stdout, 120, "the fencing has failed")
+            assert "every acknowledged commit" in new.must("pgha failover --check", timeout=60)
+            assert cluster.roles()[new.name] == "standby"
+            assert "is the primary" in new.must("pgha failover --peer-is-off --yes", timeout=300)
+            run.traffic.wait_writes(time.monotonic(), 60, "clients commit again")
+        old.wait_booted()
+        wait_until(lambda: old.ssh("pgha rebuild --check", timeout=60).rc == 0, 120, "the old primary has booted")
+        old.must("pgha rebuild --yes", timeout=600)
+        assert cluster.primary().name == new.name
 
 
 def must_survive_crash(application: Application) -> None:

@@ -73,7 +73,7 @@ class Pacemaker(Stack):
     name = "pacemaker"
     service = "pacemaker"
     # Once the first node has data, and while the second is cloned.
-    deploy_points: ClassVar[tuple[str, ...]] = ("Configure the cluster", "Copy the primary's data")
+    deploy_points: ClassVar[tuple[str, ...]] = ("Configure the cluster", "Rewind or clone the node")
     secret_free_commands: ClassVar[tuple[str, ...]] = ("ps -eo args", "crm configure show", "cibadmin -Q")
     places: ClassVar[tuple[str, ...]] = ("/etc/pgha", "/etc/corosync", "/etc/postgresql")
     reset_command = (
@@ -174,7 +174,7 @@ class Agents(Stack):
     # VIP before the other has heard of it.
     shared = ("read",)
     service = "pgha-agent"
-    deploy_points = ("Copy the primary's data",)
+    deploy_points = ("Rewind or clone the node",)
     secret_free_commands: ClassVar[tuple[str, ...]] = (
         "ps -eo args",
         "pgha-agent status --json",
@@ -244,7 +244,7 @@ class Patroni(Stack):
 
     name = "patroni"
     service = "patroni"
-    deploy_points = ("Copy the primary's data",)
+    deploy_points = ("Rewind or clone the node",)
     secret_free_commands = ("ps -eo args", "cat /etc/patroni/config.yml", "journalctl --no-pager -o cat -u patroni")
     places = ("/etc/pgha", "/etc/patroni", "/etc/postgresql", "/var/lib/pgha")
     lease_seconds = 40
