@@ -1,9 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes the secrets file on the controller.
-
-This plugin util is private to the collection."""
+"""Reads and writes the secrets file on the controller."""
 
 from __future__ import annotations
 

@@ -1,9 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Follows what the inventory's variables refer to: a name that is never defined, or one that is defined only later.
-
-This plugin util is private to the collection."""
+"""Follows what the inventory's variables refer to: a name that is never defined, or one that is defined only later."""
 
 from __future__ import annotations
 

@@ -4,8 +4,6 @@
 """The agent's configuration: one JSON file, read and validated once.
 
 All errors in it are reported together, so that a deploy fails with the full list.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 A standby counts the WAL that it receives as archived. After a failover, the files that the old primary had not
 archived exist only on the new one, which keeps them for ``wal_keep_size``.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

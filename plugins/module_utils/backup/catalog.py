@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a repository holds: backups, timelines and WAL files, and whether they reach a position without a gap.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

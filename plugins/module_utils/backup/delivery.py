@@ -5,8 +5,6 @@
 
 Either appears under its name only when it is complete, and never replaces anything. What cannot be created in the
 database is listed, and only superusers can connect to it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Records the state of the repository on a node, and reads it for the status, the metrics and the alerts.
 
-Readers never contact the repository, which may hang. This module util is private to the collection.
+Readers never contact the repository, which may hang.
 """
 
 from __future__ import annotations

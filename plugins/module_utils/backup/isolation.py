@@ -4,8 +4,6 @@
 """Closes every way in which a copy of a database would act on other servers (docs/adr/copy-isolation.md).
 
 It writes to the catalogs, because DDL would fire the application's event triggers.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """What became of the last backup job, for the status and the alerts.
 
 A repository host has no observer, so it keeps the file in the repository, from where the nodes read it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a program that copies data: with its output as progress, and never until a disk is full.
-
-This module util is private to the collection.
-"""
+"""Runs a program that copies data: with its output as progress, and never until a disk is full."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the first data of a new cluster from the backup of another. It only reads that cluster's repository.
-
-This module util is private to the collection.
-"""
+"""Makes the first data of a new cluster from the backup of another. It only reads that cluster's repository."""
 
 from __future__ import annotations
 

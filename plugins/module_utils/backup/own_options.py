@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where pgBackRest finds a stanza's options. The archive command imports this for each WAL file, so it stays small.
-
-This module util is private to the collection.
-"""
+"""Where pgBackRest finds a stanza's options. The archive command imports this for each WAL file, so it stays small."""
 
 from __future__ import annotations
 

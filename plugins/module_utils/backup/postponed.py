@@ -5,8 +5,6 @@
 
 pg_dump creates checks before the rows, puts an heir's inherited columns first, and has functions and materialized views
 run without the application's settings.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

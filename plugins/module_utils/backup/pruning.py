@@ -5,8 +5,6 @@
 
 Only relations are dropped. Functions, types and extensions stay, because no catalog records what a function calls.
 Those that depend on a dropped relation go with it, and are listed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

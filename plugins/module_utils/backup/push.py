@@ -4,8 +4,6 @@
 """The archive command for two repositories. See docs/adr/backups.md.
 
 A file counts as archived once either has it, so that one repository cannot hold the other back.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It compares the private copy with the live database by name. What is missing is created, and a table that still exists
 gets the rows that it lacks. See docs/adr/backups.md.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Gets a database, or some of its tables, back from the backups while the cluster keeps running.
 
 See docs/adr/backups.md.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

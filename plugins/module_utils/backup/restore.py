@@ -9,8 +9,6 @@ The journal ``<data>.pgha-restore.json`` holds the phase, from which a second ru
 - ``stopping``: the cluster is being stopped, and the copy swapped in.
 - ``swapped``: the restored data is in place.
 - ``started``: it is the primary; the standbys are being cloned.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

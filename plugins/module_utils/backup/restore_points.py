@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds restore points in archived WAL, so that no backup is restored just to look for one.
-
-This module util is private to the collection.
-"""
+"""Finds restore points in archived WAL, so that no backup is restored just to look for one."""
 
 from __future__ import annotations
 

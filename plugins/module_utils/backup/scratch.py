@@ -5,8 +5,6 @@
 
 WAL names tablespaces by their live directories, and its replay would write there. So the restore and the instance run
 in a mount namespace in which each of those directories is replaced by a private one.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prepares a restored copy beside the data directory in the layout of a clone, so that the same swap applies (S4).
-
-This module util is private to the collection.
-"""
+"""Prepares a restored copy beside the data directory in the layout of a clone, so that the same swap applies (S4)."""
 
 from __future__ import annotations
 

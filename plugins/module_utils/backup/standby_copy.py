@@ -5,8 +5,6 @@
 
 The old data is copied locally first, so that pgBackRest fetches only the files that differ, and the original can still
 be moved aside (S4). The copy then replays the archive, and needs from the primary only the WAL after it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

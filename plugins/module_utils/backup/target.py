@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The target of a restore, and the backups from which recovery can reach it.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

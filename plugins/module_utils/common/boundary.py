@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The error boundary of a module: the only place where typed errors become ``fail_json``.
-
-This module util is private to the collection.
-"""
+"""The error boundary of a module: the only place where typed errors become ``fail_json``."""
 
 from __future__ import annotations
 

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The collection's error type: the command, its output, what was expected, and the next step.
-
-This module util is private to the collection.
-"""
+"""The collection's error type: the command, its output, what was expected, and the next step."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 A file gets its owner and mode before it is renamed into place, so no reader sees an unprotected secret or a partial
 file.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

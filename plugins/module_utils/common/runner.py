@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs commands for the gateways. The runner is injected, so that tests can replace it.
-
-This module util is private to the collection.
-"""
+"""Runs commands for the gateways. The runner is injected, so that tests can replace it."""
 
 from __future__ import annotations
 

@@ -4,8 +4,6 @@
 """Every timeout that can lead to fencing, demotion or dropping the synchronous standby, derived from one number (S7).
 
 Pure. The reasons are in ``docs/adr/S7-a-stall-is-not-a-failure.md``.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

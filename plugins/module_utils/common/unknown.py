@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The value of an input that is absent, stale, unreadable or from another cluster.
-
-This module util is private to the collection.
-"""
+"""The value of an input that is absent, stale, unreadable or from another cluster."""
 
 from __future__ import annotations
 

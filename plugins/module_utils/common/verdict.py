@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Verdicts: safe, unsafe or unknown, each with structured reasons. Unknown blocks like unsafe.
-
-This module util is private to the collection.
-"""
+"""Verdicts: safe, unsafe or unknown, each with structured reasons. Unknown blocks like unsafe."""
 
 from __future__ import annotations
 

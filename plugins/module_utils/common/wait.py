@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Waits for a condition with a deadline, never for a fixed time.
-
-This module util is private to the collection.
-"""
+"""Waits for a condition with a deadline, never for a fixed time."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 A message is one line: an HMAC and a JSON object. The HMAC covers a random number of each side, the called node,
 the direction and the position in the conversation, so that no message is valid anywhere else.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 The process that ``pgha switchover`` calls coordinates: it has every node report its facts, judges them, and gives the
 primary and the target their orders. The large imports come after the caller is authenticated, and after the other nodes
 are called, so that they start at the same time.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

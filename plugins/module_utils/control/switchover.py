@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node does for ``pgha switchover``: report its facts, judge those of all nodes, and run its side.
-
-This module util is private to the collection.
-"""
+"""What a node does for ``pgha switchover``: report its facts, judge those of all nodes, and run its side."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``pgha why``: the reason for a node's role, and what the status playbook would find and advise. Pure.
-
-This module util is private to the collection.
-"""
+"""``pgha why``: the reason for a node's role, and what the status playbook would find and advise. Pure."""
 
 from __future__ import annotations
 

@@ -6,8 +6,6 @@
 
 Each node generates its own key, which never leaves it; the witness signs the request. The new NSS database is built
 next to the old one and renamed into place, so an interrupted exchange leaves the working database intact.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Corosync on this node: running configuration, reload, restart, and waiting for quorum.
-
-This module util is private to the collection.
-"""
+"""Corosync on this node: running configuration, reload, restart, and waiting for quorum."""
 
 from __future__ import annotations
 

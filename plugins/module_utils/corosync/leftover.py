@@ -7,8 +7,6 @@
 It must be removed before the real cluster starts, or Pacemaker would reuse that CIB. It is removed only if it provably
 belongs to the package: corosync.conf is byte for byte the packaged file, and the CIB has no other node, no resource and
 no constraint.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 
 Both produce the same flat mapping, such as ``totem.token`` to ``1000``. Nodes are keyed by name and links by number,
 because indexes shift when a node is removed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 """Compares the running and desired configuration: no action, a reload, a rolling restart, or a full stop.
 
 Pure: no I/O, no clock.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Serialises ``corosync_settings`` for corosync.conf.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

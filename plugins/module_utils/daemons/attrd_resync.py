@@ -15,8 +15,6 @@ CIB. After a power loss of all nodes, the cluster would wait to fence that node,
 Such a CIB entry has a name and no attributes.
 
 The service also runs the check of :mod:`startup_fencing`.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

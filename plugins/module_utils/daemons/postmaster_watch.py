@@ -7,8 +7,6 @@ Pacemaker runs the resource agent's monitor every few seconds. Each run starts d
 interval costs more than it gains. This service waits on a pidfd for the postmaster to exit and, unless it was shut
 down, reports a resource failure. Pacemaker then recovers as after a failed monitor. The service makes no failover
 decisions; without it the monitor finds the same failure a little later.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

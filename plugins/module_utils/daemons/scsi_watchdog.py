@@ -11,8 +11,6 @@ It reboots only if the disk answers, a reservation is held, and this node's key 
 brief storage outage must not reboot every node. A disk without a reservation fences no node.
 
 At start it also writes the key and device files that fence_scsi needs on this node.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

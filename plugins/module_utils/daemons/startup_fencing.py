@@ -8,8 +8,6 @@ Corosync's membership, and lost before it had received the cluster's status, is 
 although it may still be the primary. A restarted controller has never seen that node.
 
 The restart must come before the election of a DC, which follows 20 s after the controller's start.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 A frozen server keeps its connections open and its kernel keeps acknowledging packets, so neither TCP's timeouts nor
 the server's end the wait. The client therefore polls, with its own deadline for every response.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Each record is one JSON line, so that a record truncated by the end of its process is detected and ignored.
 All times are seconds of this machine's monotonic clock, which all observers share.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Renders the report of a drill as one HTML page, with a plot for each fault.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turns the ledger, the observers' samples and the surviving rows of a drill into figures.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It tries each of the node's addresses in turn, so that a cut cable does not blind it. The write is a real, locally
 committed row: a primary that waits for its standby is also writable, and a blocked commit would reveal nothing.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

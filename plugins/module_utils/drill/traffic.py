@@ -4,8 +4,6 @@
 """Runs the writer and the observers of a drill in the background, between the tasks of the playbook.
 
 They end by themselves when the playbook no longer renews their lease.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

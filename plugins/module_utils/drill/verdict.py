@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Judges a drill, and assembles its JSON report. The keys are public; tools/json_keys/drill.yml documents them.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

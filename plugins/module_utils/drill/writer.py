@@ -4,8 +4,6 @@
 """The writer: commits one row at a time at a given rate, and keeps a ledger of the outcomes.
 
 It reconnects at once, tries each row once and has a time limit. Its table is ``written``, key (writer, number).
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

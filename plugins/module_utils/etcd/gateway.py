@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Talks to etcd's JSON gateway, with a client certificate.
-
-This module util is private to the collection.
-"""
+"""Talks to etcd's JSON gateway, with a client certificate."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One host's member of an etcd cluster: its data, its service, and its place in the member list.
-
-This module util is private to the collection.
-"""
+"""One host's member of an etcd cluster: its data, its service, and its place in the member list."""
 
 from __future__ import annotations
 

@@ -4,8 +4,6 @@
 """Which hosts hold the data of an etcd cluster, and how another one joins it. Pure.
 
 A member that has lost its data has forgotten its votes. It must be removed and added again, under a new member ID.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

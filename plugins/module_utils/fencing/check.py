@@ -4,8 +4,6 @@
 """Decides whether a node can be fenced, from what its fence devices report and not from the configuration alone.
 
 Pure. Each node's results are evaluated separately; the status takes the best, because one node is enough to fence.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

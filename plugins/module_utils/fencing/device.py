@@ -11,8 +11,6 @@ and wrappers that replace it with a configuration file.
 
 fence_scsi does not cut power; it removes the node's reservation key from the disk. A node registers its own key when it
 joins the cluster (unfencing), so this device must also work on the node that it fences.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

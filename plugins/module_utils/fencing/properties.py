@@ -5,8 +5,6 @@
 
 Pacemaker 3.0.2 renamed ``stonith-*`` to ``fencing-*``. Where both are set, the new name wins. Earlier versions
 ignore it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

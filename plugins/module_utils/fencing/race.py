@@ -5,8 +5,6 @@
 
 Two nodes without a witness that lose contact each fence the other. The standby waits for the fence delay first. If the
 primary's fence device needs longer than that, both requests are under way and both nodes are powered off.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

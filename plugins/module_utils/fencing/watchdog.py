@@ -5,8 +5,6 @@
 
 Pacemaker does not verify this kind of fencing. It waits, and then assumes that the lost node has reset itself. So a
 node on which sbd does not work is worse than one without any fencing.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

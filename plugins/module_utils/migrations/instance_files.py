@@ -4,8 +4,6 @@
 """Reads the local instance from the files of releases up to 0.4.0, which have no key ``instance``.
 
 They stored some of the values, and knew only Debian's layout, from which the others follow.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

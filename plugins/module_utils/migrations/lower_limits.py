@@ -4,8 +4,6 @@
 """Refuses to lower a limit, such as max_connections, on a node that still has release 0.3.0 or an earlier one.
 
 Those do not start a standby with the limits that its WAL needs.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts the secrets file of an earlier release, as it is read. Only the controller imports this.
-
-This module util is private to the collection.
-"""
+"""Converts the secrets file of an earlier release, as it is read. Only the controller imports this."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 A SHARE lock waits for a table's writers. Under it the source takes its snapshot and commits a marker. The copy takes
 its snapshot while the apply worker waits to insert that marker. Both then hold exactly the same commits to the table.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

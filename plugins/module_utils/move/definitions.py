@@ -5,8 +5,6 @@
 
 Two versions print an expression differently, and so does one version after a dump. So the two sides are compared in
 everything else, and each side's expressions with what it had when the schema was copied.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

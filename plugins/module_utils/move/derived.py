@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fills in what is not replicated: sequences, materialized views and unlogged tables.
-
-This module util is private to the collection.
-"""
+"""Fills in what is not replicated: sequences, materialized views and unlogged tables."""
 
 from __future__ import annotations
 

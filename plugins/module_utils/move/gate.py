@@ -6,8 +6,6 @@
 A closed database admits clients as read-only, because libpq tries no further host after a rejected login. That default
 stops no client that overrides it, so a statement trigger on every table rejects the write, and the functions
 that write without a table may not be executed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

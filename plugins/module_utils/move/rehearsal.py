@@ -5,8 +5,6 @@
 
 Two private servers on the copy's node stand in for the sides. The first gets the source's schema and a few rows of each
 table. The move's own code then copies it to the second, compares, promotes, and replicates back.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

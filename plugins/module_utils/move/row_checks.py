@@ -5,8 +5,6 @@
 
 The copy checks each row again: later, and with an empty search path. A valid constraint with only immutable built-in
 functions must give the same answer, so most tables are not read at all.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Copies the schema of a database with pg_dump, and keeps what a plain restore would change.
 
 That is the order of inherited columns, the owner of an extension, and the state of a foreign key's triggers.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

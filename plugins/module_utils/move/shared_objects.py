@@ -5,8 +5,6 @@
 
 Each side describes them as the statements that create them. ``pg_dumpall`` cannot read a newer server, nor say what
 to drop.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

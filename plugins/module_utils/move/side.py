@@ -4,8 +4,6 @@
 """One side of a logical move: the connections to its primary, and the record that it keeps.
 
 The record is the comment on the role, so it reaches the standbys and needs no table.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

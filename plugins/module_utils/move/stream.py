@@ -4,8 +4,6 @@
 """The subscription and the replication slot of one database, and markers that travel through them.
 
 A slot is created only together with its subscription. A new one for an old subscription would hide a gap.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

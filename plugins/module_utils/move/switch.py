@@ -5,8 +5,6 @@
 
 One commit decides: that of the new side's record, with the next term. Before it, the old side opens again after any
 failure. After it, the new side does. :func:`settle` does either, and can be repeated.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It puts the segments into pg_wal, where PostgreSQL looks between its attempts to stream. So there is no
 ``restore_command`` for a promotion to wait for (docs/adr/missing-wal.md). It runs as postgres.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

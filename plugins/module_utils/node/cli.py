@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command ``pgha``, which is the same on the nodes of every stack.
-
-This module util is private to the collection.
-"""
+"""The command ``pgha``, which is the same on the nodes of every stack."""
 
 from __future__ import annotations
 
@@ -107,9 +104,15 @@ def status_lines(state: Snapshot, *, streaming: bool) -> Iterator[str]:
     summary = f"primary {manager.primary or 'NONE'}; {redundancy}"
     summary = f"standby cluster of {site.source}; lag {site.describe_lag()}" if site.phase.unmanaged else summary
     yield f"{state.cluster} ({state.stack}): {summary}"
-    details = [f"timeline {service.timeline}"] * (service.timeline is not None)
-    details += [f"LSN {service.lsn}"] * (service.lsn is not None)
-    details += [f"{service.lag_bytes} bytes behind"] * service.streaming + ["synchronous"] * state.synchronous
+    details = []
+    if service.timeline is not None:
+        details.append(f"timeline {service.timeline}")
+    if service.lsn is not None:
+        details.append(f"LSN {service.lsn}")
+    if service.streaming:
+        details.append(f"{service.lag_bytes} bytes behind")
+    if state.synchronous:
+        details.append("synchronous")
     yield ", ".join([f"{state.name} (this node): {service.state}", *details])
     for one in service.replicas:
         yield f"{one['name']}: {one['state']}, {one['sync_state']}, {one['lag_bytes']} bytes behind"

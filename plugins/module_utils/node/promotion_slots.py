@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drops the slots that a Patroni member created before its promotion, once Patroni's own slots have taken over.
-
-This module util is private to the collection.
-"""
+"""Drops the slots that a Patroni member created before its promotion, once Patroni's own slots have taken over."""
 
 from __future__ import annotations
 

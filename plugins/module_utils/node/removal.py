@@ -5,8 +5,6 @@
 
 The order is that of ``remove_cluster.yml``: the standbys stop, so that none can be promoted. Then the primary's cluster
 manager shuts it down, and systemd starts it. Membership, the witness and the backup services are needed until then.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

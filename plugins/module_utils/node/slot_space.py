@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the slots of our standbys from filling the primary's disk, whatever ``max_slot_wal_keep_size`` allows.
-
-This module util is private to the collection.
-"""
+"""Keeps the slots of our standbys from filling the primary's disk, whatever ``max_slot_wal_keep_size`` allows."""
 
 from __future__ import annotations
 

@@ -4,8 +4,6 @@
 """Collects a host's configuration, state and logs for a support bundle.
 
 A file that is nothing but a key or a password is never read, and no statement or value of a client leaves the host.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """What pgha-guard reads from Pacemaker and Corosync, and writes to them.
 
 Reports travel as a private attribute of pacemaker-attrd, which reaches neither the CIB nor the scheduler.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The two configuration files by which the resource agent controls replication.
 
 They belong to PostgreSQL's user, who could plant symbolic links, so root never reads or writes there.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pacemaker starts it for each action, and clients wait for several in a row. So the two actions of a failover that have
 nothing to compute are done here, and only the others load the rest.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It connects a standby to its primary, keeps ``synchronous_standby_names``, takes part in elections, and writes the node
 attributes. It also hosts the checks of :mod:`..daemons`. While it is down, PostgreSQL runs on unchanged.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 With two nodes and a witness, the primary drops a standby that Corosync has lost, without telling it. So the standby's
 admission lasts only while Corosync keeps confirming its quorum, and the primary waits until that lease has expired.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """What playbooks and the automatic rejoin change in a node's record, and read from it.
 
 Each function does nothing on a node that still has the resource agent of release 0.2.0.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

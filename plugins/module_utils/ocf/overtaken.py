@@ -5,8 +5,6 @@
 
 Its watchdog was frozen with it. After it resumes, its Corosync and its CIB do not know yet that it was replaced, so
 this asks the other nodes' PostgreSQL.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

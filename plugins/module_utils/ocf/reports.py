@@ -5,8 +5,6 @@
 
 A node has a report for as long as pacemaker-attrd lists one. Each is also sent through Corosync, where it arrives
 sooner and wakes the others. A guard of release 0.3.0 does not take part in that, and is polled.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The OCF resource agent ocf:pgha:pgsql. See docs/adr/resource-agent.md.
 
 It opens no session on PostgreSQL, and only a promotion needs pgha-guard.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of pgha-guard that acts on a sick node (S11). It writes only to ``/run``, so it outlasts a hung disk.
-
-This module util is private to the collection.
-"""
+"""The part of pgha-guard that acts on a sick node (S11). It writes only to ``/run``, so it outlasts a hung disk."""
 
 from __future__ import annotations
 

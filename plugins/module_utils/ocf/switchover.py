@@ -8,8 +8,6 @@ switch roles themselves in maintenance mode, and Pacemaker probes them afterward
 
 Either side may die or lose contact with the other. The standby is promoted through an election, as in a failover, so
 the old primary cannot win one afterwards.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Which node's data the cluster uses, and which nodes are cloned from it.
 
 Data that the cluster has verified is never replaced by data that the inventory merely names.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

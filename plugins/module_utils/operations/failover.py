@@ -6,8 +6,6 @@
 Two proofs are required. First, no other node can accept a write: it is reachable and read-only, or confirmed to be off
 (S1). Second, the node has every acknowledged commit, by a current record of the cluster manager or by the WAL of all
 nodes (S8). Without the second proof the operator must accept the loss, by naming the node.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

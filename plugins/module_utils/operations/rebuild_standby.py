@@ -5,8 +5,6 @@
 
 A rebuild replaces data, so it requires proof that the remaining data is the cluster's: exactly one node accepts
 writes, and it is not the one to be rebuilt.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

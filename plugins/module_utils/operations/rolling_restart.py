@@ -6,8 +6,6 @@
 Standbys restart first. The primary restarts last, after a switchover, so clients see a single interruption.
 A standby starts with at least the limits in its WAL, and a promotion keeps them. So to lower one, the primary restarts
 in place, and then the standbys.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

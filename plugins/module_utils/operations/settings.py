@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preconditions on the wanted PostgreSQL settings, for ``deploy.yml`` and ``reload.yml``.
-
-This module util is private to the collection.
-"""
+"""Preconditions on the wanted PostgreSQL settings, for ``deploy.yml`` and ``reload.yml``."""
 
 from __future__ import annotations
 

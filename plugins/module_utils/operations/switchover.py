@@ -5,8 +5,6 @@
 
 A switchover is never urgent, so anything that would make it slow, lossy or incomplete blocks it. The operator can
 accept some things by their code, such as aborting long transactions or known damage on the target.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

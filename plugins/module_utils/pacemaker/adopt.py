@@ -7,8 +7,6 @@
 Pacemaker restarts a resource whose parameters changed, on all nodes at once. For a database that is an outage, and
 PGSQL.lock then keeps the old primary from starting. So the parameters are written in maintenance mode and the resource
 is refreshed: Pacemaker probes it with the new parameters and finds it running.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """What the stack drbd relies on in the resource agent ocf:heartbeat:pgsql, for its pgha-psql and pgha-pg-ctl.
 
 A package update replaces that agent. Where a hook is gone, our programs lose their effect without any error.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

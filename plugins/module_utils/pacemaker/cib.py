@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The configuration section of a CIB: its objects by key, their canonical form, and their ownership.
-
-This module util is private to the collection.
-"""
+"""The configuration section of a CIB: its objects by key, their canonical form, and their ownership."""
 
 from __future__ import annotations
 

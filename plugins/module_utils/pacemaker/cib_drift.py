@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Detects changes since the deploy to the parts of the CIB that the safety rules depend on.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

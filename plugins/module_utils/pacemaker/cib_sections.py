@@ -4,8 +4,6 @@
 """The parts of the CIB that only a configuration change alters, for the deploy record.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Applies crmsh text to the cluster: read, plan, verify, write to an unchanged CIB, and render the diff.
-
-This module util is private to the collection.
-"""
+"""Applies crmsh text to the cluster: read, plan, verify, write to an unchanged CIB, and render the diff."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 """The operator's crmsh text: which objects it names, on which line, and which of its values are secret.
 
 crmsh converts the text to XML. This parser reads only enough to track ownership and to give line numbers in errors.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -7,8 +7,6 @@ A lost node returns with its own copy of the CIB, which may mark its data as the
 changes. So ``admin_epoch`` is raised above that of every other copy.
 
 Pure: takes the CIB and returns the change.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs Pacemaker's command-line tools. Secrets are passed by file or standard input.
-
-This module util is private to the collection.
-"""
+"""Runs Pacemaker's command-line tools. Secrets are passed by file or standard input."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 It is a cluster property with a date rule, so it expires by itself. A process that dies midway cannot leave the cluster
 unmonitored.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

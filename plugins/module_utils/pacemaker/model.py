@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Data classes for the state of a Pacemaker cluster.
-
-This module util is private to the collection.
-"""
+"""Data classes for the state of a Pacemaker cluster."""
 
 from __future__ import annotations
 

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parsers for the XML output of Pacemaker 2.1 and 3.0; errors give the location.
-
-This module util is private to the collection.
-"""
+"""Parsers for the XML output of Pacemaker 2.1 and 3.0; errors give the location."""
 
 from __future__ import annotations
 

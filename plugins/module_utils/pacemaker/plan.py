@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Computes the desired CIB and its differences from the live CIB and the desired objects. Pure.
-
-This module util is private to the collection.
-"""
+"""Computes the desired CIB and its differences from the live CIB and the desired objects. Pure."""
 
 from __future__ import annotations
 

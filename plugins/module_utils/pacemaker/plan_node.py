@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plans changes to node attributes, and selects the failures and locations of a resource. Pure.
-
-This module util is private to the collection.
-"""
+"""Plans changes to node attributes, and selects the failures and locations of a resource. Pure."""
 
 from __future__ import annotations
 

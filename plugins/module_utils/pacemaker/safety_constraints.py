@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The constraints that the safety rules depend on. The deploy loads them into the CIB, and status checks the same ones.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Moves the VIPs during a switchover, while Pacemaker is in maintenance mode.
 
 IPaddr2 would add about 0.1 s to the write outage on each node.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

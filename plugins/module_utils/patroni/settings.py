@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Patroni's dynamic configuration, as far as the inventory determines it.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Patroni's ``/cluster`` has the same data, but must not be polled. Each call is a request in the session that holds the
 lease, and kazoo notices a dead server only when a session is idle. An isolated primary would never demote itself.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 The resource agent and pgha-agent write that setting only when they start PostgreSQL. A reload applies a new value: the
 WAL receiver reconnects.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

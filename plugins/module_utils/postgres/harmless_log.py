@@ -5,8 +5,6 @@
 
 Those are PostgreSQL, PgBouncer and Pgpool-II. Any message can quote a statement or a value, and RAISE can write any
 text. So a message stays only if it is listed here; of the others, the process and the level remain.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Describes the local PostgreSQL: where its programs, files and socket are, and what starts it.
 
 The deploy writes each value, and none is derived from another. The resource agent imports this at each start.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

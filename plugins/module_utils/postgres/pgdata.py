@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Inspects a data directory without connecting: its files, its processes and PostgreSQL's offline tools.
-
-This module util is private to the collection.
-"""
+"""Inspects a data directory without connecting: its files, its processes and PostgreSQL's offline tools."""
 
 from __future__ import annotations
 

@@ -6,8 +6,6 @@
 PAUSE waits for running transactions, closes the server connections and queues clients until RESUME (PgBouncer
 documentation, "Admin console"). The risk is a pool that is never resumed, so both nodes send RESUME, whatever the
 outcome of the switchover. On its own host, ``proxy.pause_expiry`` ends any pause of our PgBouncer.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the cause of a failure in the server log. It returns only known kinds of message, and so no query text.
-
-This module util is private to the collection.
-"""
+"""Finds the cause of a failure in the server log. It returns only known kinds of message, and so no query text."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 A startup option outranks postgresql.conf, ALTER SYSTEM, ALTER DATABASE and ALTER ROLE. Python connects through
 ``gateway``; shell scripts and tasks get the same options from the filter ``pgha.cluster.session_options``.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

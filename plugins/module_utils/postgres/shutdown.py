@@ -6,8 +6,6 @@
 PostgreSQL waits, without a limit, until every replication client has confirmed all WAL, until the archiver has run out
 of files, and (before 18) for connections that have not sent their startup packet. It accepts no session by then, so
 this works with signals. It never starts a shutdown, and does nothing to a server that is not shutting down.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

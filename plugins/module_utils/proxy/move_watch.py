@@ -5,8 +5,6 @@
 
 A pool tells each client what its first server connection was told, and since 1.26 also sets that on later ones. The
 promotion cannot reach the PgBouncer of the other cluster, so each one's own host watches the database.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

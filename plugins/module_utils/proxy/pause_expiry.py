@@ -4,8 +4,6 @@
 """The service pgha-pgbouncer-expiry: resumes a PgBouncer whose pause has outlived whatever asked for it.
 
 During a logical move it also runs ``move_watch``.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

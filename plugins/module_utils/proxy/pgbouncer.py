@@ -5,8 +5,6 @@
 
 Pure. In transaction mode clients share server sessions, so one client's SET applies to another. Drivers also give their
 prepared statements the same names, and a PgBouncer that does not track those lets one client execute another's.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Runs long work in a process of its own, which outlives the module and its SSH session.
 
 The process locks ``<base>.lock``, which holds its PID, and leaves its result in ``<base>.json`` for a caller.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The records that our services keep in small files. No reader guesses what a missing or damaged one held.
-
-This module util is private to the collection.
-"""
+"""The records that our services keep in small files. No reader guesses what a missing or damaged one held."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Disk space that is set aside, so that a failover needs none. See docs/adr/S11-a-sick-primary-is-replaced.md.
-
-This module util is private to the collection.
-"""
+"""Disk space that is set aside, so that a failover needs none. See docs/adr/S11-a-sick-primary-is-replaced.md."""
 
 from __future__ import annotations
 

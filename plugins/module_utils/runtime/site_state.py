@@ -4,8 +4,6 @@
 """Whether the cluster manager of a node is in charge, or the node belongs to a standby cluster.
 
 The resource agent reads this in each action, so it imports little.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads which collations the data of a running server uses, and what depends on each. It locks no table.
-
-This module util is private to the collection.
-"""
+"""Reads which collations the data of a running server uses, and what depends on each. It locks no table."""
 
 from __future__ import annotations
 

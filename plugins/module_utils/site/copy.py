@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives a node of a standby cluster its data, by a clone, a rewind or a restore, and lets it follow the source.
-
-This module util is private to the collection.
-"""
+"""Gives a node of a standby cluster its data, by a clone, a rewind or a restore, and lets it follow the source."""
 
 from __future__ import annotations
 

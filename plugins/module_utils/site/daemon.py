@@ -5,8 +5,6 @@
 
 In a standby cluster it keeps PostgreSQL streaming from the source's primary. In a primary cluster it hands over when
 the peer asks, and stops the node if the peer was promoted without it. It never promotes.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 A standby cannot create the functions of amcheck. But an index scan returns the entries as they are stored, so a query
 can compare each with the one before. It has to be one scan: a scan that resumes at a key filters out the very entries
 that are misplaced.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Promotes one node of a standby cluster, once the source provably takes no more writes (S1).
 
 Every step is recorded in the state file, so that a second run continues where the first has ended.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. All of it travels over PostgreSQL's own connections. A managed node announces itself in the application_name of
 a local session, a released one in the setting ``pgha.site``, and a request is the application_name of a session.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 PostgreSQL starts a WAL receiver only when it has replayed all that it has, which after a broken stream or a restart
 takes as long as the delay. pg_receivewal writes into a directory of its own, because recycled segments would mislead
 it. Each file there is a hard link of one in pg_wal, so whatever reads pg_wal finds all that has arrived.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 It runs with a ``postgresql.conf`` of its own, which has the cluster's settings but neither the start guard nor what a
 cluster manager has written.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

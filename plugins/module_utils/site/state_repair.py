@@ -4,8 +4,6 @@
 """Rebuilds a lost, damaged or outdated state file of pgha-site from the data directory.
 
 ``managed`` is a safe answer for a stopped node that was released, because its cluster manager has recorded that too.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Queries the hosts of the peer over connections that stay open, and keeps a slot on each.
-
-This module util is private to the collection.
-"""
+"""Queries the hosts of the peer over connections that stay open, and keeps a slot on each."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 The copy's catalogs are read each time, because the source keeps changing them. ``collations.json`` only holds what
 they cannot tell. An entry names the data and both collation versions, so it does not apply to others.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

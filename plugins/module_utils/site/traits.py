@@ -4,8 +4,6 @@
 """Reads what :mod:`.compatibility` compares. This node's side comes from an empty instance with the cluster's settings.
 
 Runs as the owner of PostgreSQL.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

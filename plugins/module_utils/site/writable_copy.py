@@ -4,8 +4,6 @@
 """Makes a node of a standby cluster writable for a drill, and undoes that (docs/adr/site-drill.md).
 
 The phase ``drill`` is stored throughout, with the timeline on which the node has stopped following.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -17,6 +17,7 @@ from ..common.runner import Runner
 from ..common.system.systemd import ACTIVE, properties_of, show
 from ..pacemaker import agent_hooks, cib_drift
 from ..postgres.config.start_guard import PROGRAM, StartGuard
+from ..postgres.instance import Instance
 from .registry import stack_named
 
 OPTIONS: dict[str, dict[str, Any]] = {
@@ -118,10 +119,10 @@ def start_mode(config_directory: Path) -> str:
     return next(filter(None, (line.partition("#")[0].strip() for line in lines)), "auto")
 
 
-def _autostart(runner: Runner, config_directory: Path) -> Iterator[str]:
-    if (mode := start_mode(config_directory)) != "manual":
-        yield f"{config_directory}/start.conf says {mode} instead of manual"
-    for unit in ("postgresql.service", f"postgresql@{config_directory.parent.name}-{config_directory.name}.service"):
+def _autostart(runner: Runner, instance: Instance) -> Iterator[str]:
+    if (mode := start_mode(instance.config)) != "manual":
+        yield f"{instance.config}/start.conf says {mode} instead of manual"
+    for unit in ("postgresql.service", instance.unit):
         state = _state(runner, unit)
         if state["UnitFileState"] == "enabled":
             yield f"{unit} is enabled, but only the cluster manager may start PostgreSQL"
@@ -141,29 +142,28 @@ def look(
     given: Mapping[str, Any],
     *,
     name: str,
-    data_directory: Path | None,
+    instance: Instance | None,
     cib: ET.Element | None,
     fenced: bool,
 ) -> list[dict[str, str]]:
     """Return each difference as C(problem) and C(step); the step is empty if a deploy undoes it.
 
-    :param given: as :data:`OPTIONS`.
-    :param data_directory: None if the service is not PostgreSQL.
+    :param given: the fields of ``survey.Drift``.
+    :param instance: None if the service is not PostgreSQL.
     :param cib: None if Pacemaker does not run.
     """
     capabilities, traces = stack_named(given["stack"]).capabilities, _traces(Path(given["record"]))
-    config = Path(given["config_directory"] or "/nonexistent")
     here = [(text, "") for text in (*changed_files(traces), *_services(runner, traces))]
-    if data_directory and (config / "postgresql.conf").exists():
-        here += [(text, "") for text in _autostart(runner, config)]
+    if instance and instance.postgresql_conf.exists():
+        here += [(text, "") for text in _autostart(runner, instance)]
         if capabilities.streaming:
-            guard = StartGuard(config, data_directory, bound=not capabilities.lease)
+            guard = StartGuard(instance.config, instance.data, bound=not capabilities.lease)
             here += [(gap.text, "") for gap in guard.gaps()]
             if guard.is_open():
                 step = f"check again in 30 s; or, if it persists, on {name}: {PROGRAM.name} settle"
                 here.append(("PostgreSQL is stopped and has a start permit, so that anything can start it", step))
     found = [(f"drift on {name}: {text}", step) for text, step in here]
-    if data_directory and not capabilities.streaming and (traces or cib is not None):
+    if instance and not capabilities.streaming and (traces or cib is not None):
         found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.problems()]
     if cib is not None:
         changed = cib_drift.drift(

@@ -18,7 +18,6 @@ from typing import Any
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import ACTIVE, properties_of, show
 from ..fencing import watchdog
-from ..migrations import instance_files
 from ..migrations.lower_limits import can_lower
 from ..migrations.resource_agent import last_synchronous_standby
 from ..model.codes import Code
@@ -122,16 +121,15 @@ def backup() -> dict[str, Any]:
     return {"backup": asdict(state)} if state else {}
 
 
-def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str, Any]:
+def vitals(service: dict[str, Any], params: dict[str, Any]) -> dict[str, Any]:
     """Return the vitals of a deployed node."""
     if not config.PATH.exists():
         return {}
     node = config.load()
     # The node.json of release 0.2.0 lacks this key, and a deploy reads the vitals before it replaces that file.
-    if not node.instance.config_directory and (directory := (expected or {}).get("config_directory")):
-        stored = {**asdict(node.instance), "config_directory": directory, "standby": node.standby}
-        node = replace(node, instance=Instance.of(instance_files.of_node(stored)))
-    return {"vitals": asdict(inspection.inspect(node, str(service.get("role")), thorough=bool(expected)))}
+    if not node.instance.config_directory and params["postgres"]:
+        node = replace(node, instance=Instance.of(params["postgres"]))
+    return {"vitals": asdict(inspection.inspect(node, str(service.get("role")), thorough=bool(params.get("drift"))))}
 
 
 def _of_hung_node(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
@@ -171,9 +169,9 @@ def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if observed is not None and params["postgres"]:
         found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):
-        data = Path(params["postgres"]["data_directory"]) if params["postgres"] else None
+        instance = Instance.of(params["postgres"]) if params["postgres"] else None
         cib, fenced = observed.cib if observed else None, bool(params["fence_devices"] or params.get("watchdog"))
-        changes = drift.look(runner, params["drift"], name=name, data_directory=data, cib=cib, fenced=fenced)
+        changes = drift.look(runner, params["drift"], name=name, instance=instance, cib=cib, fenced=fenced)
         found["crm"] = {**found["crm"], "drift": changes}
     # PostgreSQL responds on its Unix socket even if it listens on no client address.
     if found["postgres"].get("running") and which("ss"):
@@ -194,4 +192,4 @@ def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
     if JOURNAL.exists():
         found["upgrading"] = True
-    return found | rejoin() | backup() | vitals(found["postgres"], params.get("drift"))
+    return found | rejoin() | backup() | vitals(found["postgres"], params)

@@ -38,7 +38,6 @@ class Drift:
     record: str
     mode: str = "sync"
     vips: list[str] | None = None
-    config_directory: str | None = None
 
 
 @reads

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Inspects, copies and clears a block device.
-
-This module util is private to the collection.
-"""
+"""Inspects, copies and clears a block device."""
 
 from __future__ import annotations
 
@@ -61,7 +58,8 @@ class Block:
         # It may be free now, but the next boot would mount it first.
         argv = ["findmnt", "--fstab", "--evaluate", "--noheadings", "--output=SOURCE"]
         listed = self._run(argv, timeout=60).stdout.split()
-        found += ["a line in /etc/fstab"] * (os.path.realpath(self.path) in map(os.path.realpath, listed))
+        if os.path.realpath(self.path) in map(os.path.realpath, listed):
+            found.append("a line in /etc/fstab")
         return tuple(found)
 
     def signatures(self) -> tuple[str, ...]:

@@ -6,8 +6,6 @@
 Pure. A new file system overwrites existing data, and DRBD's metadata at the end of a device would truncate a file
 system that fills it. So a device counts as free only if nothing indicates otherwise. The operator can allow exactly one
 signature type to be overwritten.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a node reports before an upgrade.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

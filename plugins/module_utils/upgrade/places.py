@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Where the old and the new major version of PostgreSQL live on a node.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

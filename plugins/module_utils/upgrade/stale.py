@@ -5,8 +5,6 @@
 
 Such an index is marked invalid before any node starts, so no query uses it, and is rebuilt while clients work. What
 cannot be ignored that way is rebuilt before the primary takes clients (docs/adr/major-upgrade.md).
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

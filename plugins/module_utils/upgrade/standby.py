@@ -6,8 +6,6 @@
 This is the method of PostgreSQL's manual (pg_upgrade, "Upgrade streaming replication standby servers"), without rsync,
 which would need a login between the nodes. The primary packs the files that pg_upgrade has created, and lists those
 that it has linked. The standby unpacks the former, and links its own copies of the latter.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The steps of ``upgrade.yml`` on one node. Runs as root, while failover is paused (docs/adr/major-upgrade.md).
 
 The journal holds the paths, the role and the phase: ``begun`` can be rolled back, ``switched`` only completed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

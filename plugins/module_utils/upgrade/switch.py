@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Moves the configuration and the data of a node to the new version. Runs as postgres; every step is idempotent.
-
-This module util is private to the collection.
-"""
+"""Moves the configuration and the data of a node to the new version. Runs as postgres; every step is idempotent."""
 
 from __future__ import annotations
 

@@ -7,8 +7,6 @@ Pure. Only the master of a VRRP instance advertises, so one instance lets only o
 Each node therefore has a *beacon* instance, of which it is always master, and *watches* its peer's beacon, of which it
 becomes master only when the advertisements stop. A VRRPv3 instance needs an address; these two use a loopback address,
 which every node already has and no client can use.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

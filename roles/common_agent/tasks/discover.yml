@@ -11,7 +11,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: agent
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
   register:
     # An unreachable node gets an empty state.
     __common_agent_info: >-

@@ -21,10 +21,9 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: agent
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
       fence_devices: "{{ fencing_primitives }}"
       drift:
         stack: keepalived
         record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        config_directory: "{{ postgresql_config_directory }}"
   register: __common_agent_observed

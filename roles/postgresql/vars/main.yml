@@ -155,13 +155,6 @@ __postgresql_limits_file:
 # For each unit that starts PostgreSQL. Before a tablespace is mounted, recovery would recreate its files, with holes, under the mount point.
 __postgresql_mounts: "{{ [postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories }}"
 
-# The module options that locate this PostgreSQL instance.
-__postgresql_place:
-  data_directory: "{{ postgresql_data_directory }}"
-  bin_directory: "{{ postgresql_bin_directory }}"
-  port: "{{ postgresql_port }}"
-  owner: postgres
-
 # Collations can differ between releases of the distribution, even with the same PostgreSQL version.
 __postgresql_release: "{{ postgresql_version }} of {{ ansible_facts['distribution'] }} {{ ansible_facts['distribution_major_version'] }}"
 

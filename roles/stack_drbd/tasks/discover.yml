@@ -14,7 +14,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: pacemaker
-      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
+      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_instance }}"
       unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
       drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
       shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"

@@ -22,7 +22,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: pacemaker
-      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
+      postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_instance }}"
       unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
       drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
       shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
@@ -31,5 +31,4 @@
       drift:
         stack: drbd
         record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        config_directory: "{{ omit if __stack_drbd_unit | bool else postgresql_config_directory }}"
   register: stack_drbd_observed

@@ -14,7 +14,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: pacemaker
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
   register:
     # An unreachable node gets an empty state.
     stack_pacemaker_discovered: >-

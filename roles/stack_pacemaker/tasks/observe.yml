@@ -21,7 +21,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: pacemaker
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
       fence_devices: "{{ fencing_primitives }}"
       watchdog: "{{ pgha_config.watchdog | length > 0 }}"
       drift:
@@ -29,5 +29,4 @@
         mode: "{{ pgha_config.replication_mode }}"
         vips: "{{ pgha_topology.virtual | list }}"
         record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        config_directory: "{{ postgresql_config_directory }}"
   register: stack_pacemaker_observed

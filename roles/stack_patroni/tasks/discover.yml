@@ -10,7 +10,7 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: patroni
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
   register:
     # An unreachable node gets an empty state.
     stack_patroni_discovered: >-

@@ -13,9 +13,8 @@
     with:
       name: "{{ inventory_hostname }}"
       manager: patroni
-      postgres: "{{ __postgresql_place }}"
+      postgres: "{{ __postgresql_instance }}"
       drift:
         stack: patroni
         record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
-        config_directory: "{{ postgresql_config_directory }}"
   register: stack_patroni_observed

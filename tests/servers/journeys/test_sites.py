@@ -109,7 +109,12 @@ def test_and_back(sites):
 
 
 def test_an_interrupted_move_is_completed_by_the_next_run(sites):
-    tasks = ("Stop PostgreSQL, and keep it stopped", "Show the result", "Rewind or clone the node", "Wait for pgha-backup")
+    tasks = (
+        "Stop PostgreSQL, and keep it stopped",
+        "Show the result",
+        "Rewind or clone the node",
+        "Wait for pgha-backup",
+    )
     sites.must_move("interrupted", tasks)
 
 

@@ -18,8 +18,6 @@ parameters come from root-owned files, never from the caller. Operations on Post
 - ``fence off``, ``fence on``, ``fence status``: switch or query the peer's power. ``off`` succeeds only when every
   device of one level reports the power as off. ``on`` refuses a machine that may be suspended.
 - ``fence ask``: check that all of the peer's fence devices respond. Changes nothing.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

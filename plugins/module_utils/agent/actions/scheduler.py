@@ -6,8 +6,6 @@
 A running action is not started again; the engine repeats its decision until it observes the result. Stopping PostgreSQL
 cannot wait for an action that hangs, so it preempts that action, which must then change nothing more. Fencing does not
 touch this node and runs in parallel with the rest.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """VIP placement: through keepalived's track files, or by adding and removing the addresses directly.
 
 The desired state is a pure function of the observation. Applying it changes only what differs.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

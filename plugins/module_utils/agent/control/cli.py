@@ -4,8 +4,6 @@
 """The ``pgha-agent`` command line: the daemon, and the verbs for operators, monitoring, keepalived and playbooks.
 
 Each verb imports only what it needs, because keepalived runs ``check alive`` every two seconds.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Requests a switchover or failover and reports its progress until it ends.
 
 The daemon does the work. This client only watches, so interrupting it is harmless.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. Each request is a linearizable read, :func:`resolve`, and a compare-and-swap if the key changes. Every request can
 be repeated, so a lost reply only delays it. See ``docs/adr/etcd-arbitration.md``.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

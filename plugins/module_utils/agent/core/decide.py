@@ -5,8 +5,6 @@
 
 Anything unknown counts against acting (S3). The rules are in ``docs/adr/failover-agent.md``. The tests check each of
 them against random observations and by a search of the histories of two nodes.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The agent's state machine: the state record, the peer session, and how long each condition has held.
 
 It does no I/O, so the same engine runs on a node and in the explorer.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

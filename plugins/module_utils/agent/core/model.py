@@ -7,8 +7,6 @@ There are two nodes, each with an agent. A *term* is the period in which one nod
 node that takes over increments the number. The rules are in ``docs/adr/failover-agent.md``.
 
 Enum values are stored and sent, so they never change. :mod:`.serialization` has the JSON key of each field.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

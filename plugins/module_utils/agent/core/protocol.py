@@ -7,8 +7,6 @@ A datagram can be lost, duplicated, delayed or replayed, and clocks can differ. 
 that its sender has received. The receiver accepts it only if it sent that datagram recently, by its own clock and in
 its own session. Session numbers grow with each start of an agent, so an old session is rejected once a newer one has
 been seen.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

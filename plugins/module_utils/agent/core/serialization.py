@@ -4,8 +4,6 @@
 """The JSON form of the agent's data types, in the state file, the heartbeats, the event log and ``--json`` output.
 
 Deployed agents and operators' scripts read these keys, so they stay fixed when a Python field is renamed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Transitions of the state record, and the conditions on it that decide where the write VIP belongs.
-
-This module util is private to the collection.
-"""
+"""Transitions of the state record, and the conditions on it that decide where the write VIP belongs."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Polls the local PostgreSQL more than twice a second, and immediately when its postmaster exits.
-
-This module util is private to the collection.
-"""
+"""Polls the local PostgreSQL more than twice a second, and immediately when its postmaster exits."""
 
 from __future__ import annotations
 

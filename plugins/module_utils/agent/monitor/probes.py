@@ -4,8 +4,6 @@
 """Network probes of the peer, its fence devices, the witness and the client network.
 
 A missing response never permits an action (S3), and neither does a response from before the peer's last heartbeat.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 A FIFO preserves order and buffers unread changes. Notify scripts do neither: keepalived starts one per change without
 waiting, so on a busy node an older state can arrive last and stick.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The agent's client of etcd. It runs the engine's current request in a thread of its own, again and again.
 
 The value of the key is signed with the agents' secret, because etcd accepts every certificate of the cluster.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

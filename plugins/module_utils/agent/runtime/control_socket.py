@@ -6,8 +6,6 @@
 Anyone who can open the socket may read: root, the agent's user and the members of an otherwise unprivileged group.
 Changes need root or the agent's user, verified with SO_PEERCRED. A client that is slow or sends too much is dropped,
 so the main loop never waits.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

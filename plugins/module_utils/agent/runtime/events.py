@@ -5,8 +5,6 @@
 
 Every event goes to the journal, the latest are kept for ``pgha-agent why``, and alerts go to the hooks. A decision is
 logged when it changes, not on every tick.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

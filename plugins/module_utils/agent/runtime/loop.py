@@ -6,8 +6,6 @@
 Monitoring and actions run in their own threads and wake the loop. Stopping the daemon changes nothing:
 PostgreSQL, the VIPs and the state file stay as they are, and the next start resumes from there. So an upgrade of the
 agent causes no failover.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Issues a service's certificate: its key stays on the host, and the authority's key on the controller.
 
 ``cryptography`` is imported late, because a host without a certificate need not have it.
-
-This module util is private to the collection.
 """
 
 # ruff: noqa: PLC0415

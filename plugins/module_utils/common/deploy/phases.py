@@ -4,8 +4,6 @@
 """The phases of a deploy, and which of them a changed variable, file or service needs. Pure.
 
 Whatever is not listed here needs all of them.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

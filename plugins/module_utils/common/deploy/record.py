@@ -6,8 +6,6 @@
 A deploy checks about a hundred items with one task each, and usually changes none. So it records the state at its end,
 and the next deploy runs only the phases whose inputs or state differ. A difference that belongs to no particular
 phase, even one that is unrelated to the cluster, causes a full deploy.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

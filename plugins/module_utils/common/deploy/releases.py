@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Our Python code on a node: one directory per release, and a symbolic link that selects the current one.
 
-See docs/adr/versioned-install.md. This module util is private to the collection.
+See docs/adr/versioned-install.md.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Each role needs to know whether its packages are installed and its services are running. They usually are, and one query
 for all roles is much faster than a task for each.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 If a run is interrupted between changing a file and restarting its daemon, the next run finds the file unchanged and
 notifies no handler. Only the timestamps show that a restart is still needed.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Builds self-contained HTML pages as element trees, so that text is always escaped.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

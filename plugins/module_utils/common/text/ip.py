@@ -4,8 +4,6 @@
 """Strict parsing of IP addresses and networks from untrusted input.
 
 :func:`address` and :func:`network` need netaddr, which only the controller has.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

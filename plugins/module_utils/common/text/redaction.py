@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Removes secrets from text that leaves the cluster: the known values, and whatever has the form of one. Pure.
-
-This module util is private to the collection.
-"""
+"""Removes secrets from text that leaves the cluster: the known values, and whatever has the form of one. Pure."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sizes as people type and read them. The programs on the nodes use this too, so it imports nothing from Ansible.
-
-This module util is private to the collection.
-"""
+"""Sizes as people type and read them. The programs on the nodes use this too, so it imports nothing from Ansible."""
 
 from __future__ import annotations
 

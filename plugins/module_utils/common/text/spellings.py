@@ -4,8 +4,6 @@
 """Canonical forms of booleans, keywords, numbers, lists and IP addresses, as YAML and ``-e name=value`` deliver them.
 
 Pure. Each function returns a value that it does not recognise unchanged, so that validation can quote it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interface through which the services on a node use its cluster manager.
-
-This module util is private to the collection.
-"""
+"""The interface through which the services on a node use its cluster manager."""
 
 from __future__ import annotations
 

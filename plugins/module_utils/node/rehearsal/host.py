@@ -71,7 +71,7 @@ def _enabled_by_deploy(record: Path, _modified: float) -> list[Path]:
 def services(config: NodeConfig, record: Path) -> Iterator[Obstacle]:
     """Compare with the deploy record, because the inventory may keep Pacemaker from starting at boot."""
     links = _enabled_by_deploy(record, record.stat().st_mtime) if record.exists() else []
-    started = dict.fromkeys((config.instance.unit, "postgresql@.service") * config.agent, RESTART)
+    started = dict.fromkeys((config.instance.unit, "postgresql@.service") if config.agent else (), RESTART)
     for unit, operation in (started | {link.name: REBOOT for link in links}).items():
         if (UNITS / unit).resolve() == Path(os.devnull):
             yield Obstacle(operation, f"{unit} is masked", f"on {config.name}: systemctl unmask {unit}")

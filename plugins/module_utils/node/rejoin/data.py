@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of the automatic rejoin that runs as postgres: the plan of the module pg_standby, with stricter limits.
-
-This module util is private to the collection.
-"""
+"""The part of the automatic rejoin that runs as postgres: the plan of the module pg_standby, with stricter limits."""
 
 from __future__ import annotations
 

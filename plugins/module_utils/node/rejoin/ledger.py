@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stores the attempts of the automatic rejoin, and holds the lock that keeps it and rebuild_standby.yml apart.
-
-This module util is private to the collection.
-"""
+"""Stores the attempts of the automatic rejoin, and holds the lock that keeps it and rebuild_standby.yml apart."""
 
 from __future__ import annotations
 

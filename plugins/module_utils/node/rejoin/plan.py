@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides whether a former primary rejoins by itself now, later or never. See docs/adr/automatic-rejoin.md.
 
-Pure. This module util is private to the collection.
+Pure.
 """
 
 from __future__ import annotations

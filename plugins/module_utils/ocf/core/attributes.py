@@ -4,8 +4,6 @@
 """The node attributes by which a node shows its state to Pacemaker and to status.
 
 They are hints. A wrong score can delay a failover, but only an election permits a promotion. Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

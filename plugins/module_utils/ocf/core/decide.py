@@ -4,8 +4,6 @@
 """The decisions of one node: its next record, and what PostgreSQL must look like under it.
 
 Pure. The caller stores the record before it changes PostgreSQL or publishes a report.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

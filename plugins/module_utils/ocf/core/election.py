@@ -4,8 +4,6 @@
 """Who may become the primary: a node that is proven to have every acknowledged commit.
 
 Pacemaker chooses the candidate, once the old primary is stopped or fenced. Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

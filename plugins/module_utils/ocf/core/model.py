@@ -4,8 +4,6 @@
 """The state of the resource agent's protocol. See docs/adr/resource-agent.md.
 
 Pure. WAL positions are byte offsets.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 A change has three steps. The primary announces the new quorum beside the old one, so that an election needs both. It
 enforces the new one when no election by the old one alone is possible any more. It withdraws the old one when the new
 one has every earlier commit. Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

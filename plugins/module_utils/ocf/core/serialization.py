@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records and reports as text. Unknown keys are ignored, so that releases can be mixed during a deploy.
-
-This module util is private to the collection.
-"""
+"""Records and reports as text. Unknown keys are ignored, so that releases can be mixed during a deploy."""
 
 from __future__ import annotations
 

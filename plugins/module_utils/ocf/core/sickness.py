@@ -4,8 +4,6 @@
 """When a node that is still a member has failed, or must be fenced (S11). Pure.
 
 This only makes Pacemaker act. A promotion still needs its stop or fencing, and an election.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

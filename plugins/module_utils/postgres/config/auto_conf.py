@@ -4,8 +4,6 @@
 """Reads and edits postgresql.auto.conf, the file that ALTER SYSTEM writes.
 
 It overrides every other configuration file, including the deployed ones, and a base backup copies it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

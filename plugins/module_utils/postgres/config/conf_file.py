@@ -4,8 +4,6 @@
 """Serialises settings for postgresql.conf, and passwords for ``.pgpass``.
 
 Pure.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

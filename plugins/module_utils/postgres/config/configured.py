@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a server's settings with their sources, and the on-disk state that needs minimum settings.
-
-This module util is private to the collection.
-"""
+"""Reads a server's settings with their sources, and the on-disk state that needs minimum settings."""
 
 from __future__ import annotations
 

@@ -5,8 +5,6 @@
 
 Pure. A string keeps pg_hba.conf's own syntax (``a,b``, ``+group``, ``@file``, ``all``, double quotes). PostgreSQL
 reports no error for a mistyped name, the entry just never matches. So anything ambiguous is refused here.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations
@@ -220,9 +218,3 @@ def shadowed(written: Any) -> list[str]:
 def tokens_of(field: str) -> list[str]:
     """Split a serialised list of databases or roles."""
     return list(_ITEM.findall(field))
-
-
-def host_entries_in(text: str) -> list[Entry]:
-    """Read the TCP entries of a file that this collection has written, without their options, which may be secret."""
-    lines = (re.findall(r'(?:"[^"]*"|[^\s"])+', line) for line in text.splitlines() if line.startswith("host"))
-    return [Entry(**dict(zip(_KEYS, [*fields[:5], ""], strict=True))) for fields in lines if len(fields) >= 5]

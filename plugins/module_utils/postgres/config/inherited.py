@@ -5,8 +5,6 @@
 
 They are in no WAL, so without them a failover or a promotion would move the time zone, and full-text lookups would
 miss rows. Every other file in ``conf.d`` overrides them.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

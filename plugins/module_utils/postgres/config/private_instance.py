@@ -5,8 +5,6 @@
 
 It reads the cluster's ``conf.d``, because WAL records the limits that it ran with, and a standby with lower ones does
 not start. It does not read ``postgresql.conf``, which holds the start guard and the cluster manager's settings.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """The resource limits of PostgreSQL's processes: ``postgresql_limits``.
 
 systemd applies them to the units that start PostgreSQL, and PAM when a resource agent switches to its user.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

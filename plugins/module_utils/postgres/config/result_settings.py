@@ -4,8 +4,6 @@
 """The settings that change what a query returns, and the values that a role's sessions get for them.
 
 Each list includes the one before it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

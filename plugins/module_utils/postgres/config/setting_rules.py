@@ -4,8 +4,6 @@
 """The PostgreSQL settings that the cluster depends on or manages itself, and the values that an operator may give them.
 
 Pure. Settings that only endanger durability are not refused; the status reports them.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Sizes the memory, WAL and parallelism settings of a cluster from its smallest node.
 
 Pure. Every node gets the same values, because each may become the primary.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

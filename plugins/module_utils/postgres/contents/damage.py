@@ -4,8 +4,6 @@
 """The result of the last verification of a data directory, in ``<data>.pgha-damage.json``.
 
 It names the directory by its inode, so a clone or a restore ends it, and a rewind does not.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """What the cluster's own roles need. A deploy grants it, and the rehearsal checks it (S12).
 
 All of it is granted by name, because hardening guides revoke what PUBLIC has.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

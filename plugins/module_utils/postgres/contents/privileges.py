@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The query with which the deploy record detects changes to the privileges of the cluster's own roles.
-
-This module util is private to the collection.
-"""
+"""The query with which the deploy record detects changes to the privileges of the cluster's own roles."""
 
 from __future__ import annotations
 

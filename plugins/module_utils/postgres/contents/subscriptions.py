@@ -5,8 +5,6 @@
 
 A publisher never sends again what the subscriber has confirmed. A subscriber that has lost those commits continues
 after the gap, without an error.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

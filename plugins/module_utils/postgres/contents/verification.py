@@ -6,8 +6,6 @@
 A base backup to nowhere reads every page from the disk and checks its checksum; a query would see the cached copy.
 amcheck then checks tables and B-tree indexes. Its functions are created in ``information_schema`` and not as an
 extension, which the owner of a database could not restore from a dump.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

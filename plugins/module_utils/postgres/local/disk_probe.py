@@ -4,8 +4,6 @@
 """The disk probe, which also works on a standby: one small synchronous write to each file system, again and again.
 
 PostgreSQL waits for a hung disk without an error, and answers queries from memory.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

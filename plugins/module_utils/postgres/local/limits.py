@@ -4,8 +4,6 @@
 """Lets a standby start with the limits that its WAL was written with, whatever is configured.
 
 With lower ones it would not start, or would pause its replay (PostgreSQL manual, "Hot Standby Parameter Reference").
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

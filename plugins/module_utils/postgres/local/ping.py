@@ -5,8 +5,6 @@
 
 A relay accepts a connection before it knows whether a server is behind it. PostgreSQL answers an SSLRequest with one
 byte and a startup packet with a message, and only that counts as a response.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

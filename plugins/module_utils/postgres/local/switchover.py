@@ -7,8 +7,6 @@ Both sides run concurrently, each on its own node, without a coordinator. Each k
 which the old primary sees that the candidate is ready and, later, promoted. The candidate acts on the WAL itself: it
 promotes when its last record is the shutdown checkpoint, after which the old primary accepts no commit (S1). Signals
 from the old primary can only delay the promotion.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

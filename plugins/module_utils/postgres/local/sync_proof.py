@@ -4,8 +4,6 @@
 """Proves that commits wait for ``synchronous_standby_names``.
 
 The setting alone does not: backends wait only once the checkpointer has read it.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

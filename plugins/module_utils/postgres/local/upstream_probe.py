@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A standby finds out whether its primary hangs, which needs nothing of ours on that node (S11).
-
-This module util is private to the collection.
-"""
+"""A standby finds out whether its primary hangs, which needs nothing of ours on that node (S11)."""
 
 from __future__ import annotations
 

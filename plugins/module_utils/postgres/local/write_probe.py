@@ -4,8 +4,6 @@
 """The write probe: a primary proves that it accepts a new connection and makes a commit durable.
 
 The commit waits only for the local disk, so that a lost standby is not mistaken for a dead disk.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -12,8 +12,6 @@ Every working name starts with the data directory's name, so that the next run r
 - ``<data>.pgha-progress``: the output of pg_basebackup. It is locked while a clone runs.
 
 Tablespaces are copied to ``<their directory>/pgha-clone``, which PostgreSQL ignores.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

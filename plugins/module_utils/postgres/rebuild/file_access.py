@@ -4,8 +4,6 @@
 """Finds files in the data that postgres cannot access, such as a copy that root has made.
 
 pg_rewind would fail on one only after it has begun to change the data directory, and so force a clone.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 That requires PostgreSQL's user to own the parent directory, so a deploy changes its owner. A shared parent is refused:
 a user who can write to / or /var/lib can replace other users' files and become root.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -6,8 +6,6 @@
 Every step is idempotent, so the next run completes a swap that was interrupted at any point. The old data goes to
 ``<data>.pgha-old-<UTC time>`` and each old tablespace to ``<its directory>/pgha-old-<UTC time>``. The old data
 directory's links are updated, so that it remains usable.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

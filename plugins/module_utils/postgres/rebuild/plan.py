@@ -8,8 +8,6 @@ that comes next is available. A primary that did not shut down cleanly may hold 
 
 pg_rewind is used only from a divergence point that both servers provably share. pg_rewind itself trusts timeline
 numbers, but two servers that were promoted independently give the same number to different timelines.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

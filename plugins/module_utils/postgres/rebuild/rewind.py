@@ -10,8 +10,6 @@ Working names next to the data directory:
 - ``<data>.pgha-diverged-<UTC time>``: the WAL of the undone changes, so that no write vanishes without a trace (S4),
   and in ``log`` the server log, if that was in the data directory.
 - ``<data>.pgha-common-wal``: exists during a rewind, with the WAL that its replay needs and pg_rewind would delete.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turns a data directory into a standby of the primary: inspect, plan, apply, and inspect again.
-
-This module util is private to the collection.
-"""
+"""Turns a data directory into a standby of the primary: inspect, plan, apply, and inspect again."""
 
 from __future__ import annotations
 

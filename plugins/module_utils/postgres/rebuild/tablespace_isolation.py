@@ -6,8 +6,6 @@
 pg_rewind makes all of a tablespace's directory equal to the primary's. It would delete a moved-aside copy there, and
 write the primary's files of an earlier major version through the hard links that pg_upgrade has left to live tables.
 So during a rewind the live data is in ``<its directory>/pgha-rewind``, and whatever else arrives there is discarded.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

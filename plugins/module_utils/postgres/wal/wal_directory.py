@@ -5,8 +5,6 @@
 
 A clone writes its WAL to ``<WAL directory>/pgha-clone``. At the swap the old WAL moves into the old data directory.
 That keeps the old data complete (S4), and leaves nothing foreign for pg_rewind to remove or copy.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

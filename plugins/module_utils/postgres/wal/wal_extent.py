@@ -4,8 +4,6 @@
 """Finds the real end of the WAL in a data directory, and its last commit.
 
 The control data have only the last checkpoint, and a restarted standby reports the start of a segment as received.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""WAL segment files: their names, whether they hold WAL, and the pg_waldump command that reads them.
-
-This module util is private to the collection.
-"""
+"""WAL segment files: their names, whether they hold WAL, and the pg_waldump command that reads them."""
 
 from __future__ import annotations
 

@@ -4,8 +4,6 @@
 """The steps from a DRBD resource's current state to a desired one, and their preconditions.
 
 Pure. Every step that discards data or promotes is checked here again, whatever a playbook checked before.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Inspects a DRBD backing device before metadata is written to it.
-
-This module util is private to the collection.
-"""
+"""Inspects a DRBD backing device before metadata is written to it."""
 
 from __future__ import annotations
 

@@ -9,8 +9,6 @@ since. So this node's ``admin_epoch`` is raised above that of every other copy, 
 handler is added under the handler's own IDs, so that the unfence handler removes it after the resync.
 
 Pure: takes the CIB and returns the change.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Nothing here overwrites data by force. ``create-md`` runs without ``--force``, so drbdmeta's own check for a file system
 backs ours up; without a terminal, its confirmation prompt counts as declined.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Data classes for DRBD's state: roles, disk states, connection, resync progress, generation identifiers.
 
 DRBD 8.4 has one state for connection and replication; DRBD 9 has two. The model follows DRBD 9.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@
 """Parsers for ``/proc/drbd`` (DRBD 8.4), ``drbdsetup status --json`` (DRBD 9) and ``drbdadm get-gi`` (both).
 
 An unrecognized state is parsed as unknown, which blocks operations: a newer DRBD may have additional states.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

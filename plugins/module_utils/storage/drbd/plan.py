@@ -5,8 +5,6 @@
 
 Pure. DRBD promotes an inconsistent disk or discards a node's data whenever it is told to. These checks allow neither on
 a node whose state is not proven.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. On its own, each node reports only that its peer's data differs. It takes both nodes' generation identifiers to
 distinguish a split brain from a node that is merely behind.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. A verification changes no data; it marks blocks that differ. That is meaningful only if both disks are UpToDate:
 during a resync, or before the first connect, blocks differ for a known reason.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

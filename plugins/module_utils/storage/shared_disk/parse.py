@@ -4,8 +4,6 @@
 """Parsers for the ext4 superblock and MMP block of a shared disk, and for udev and mount information.
 
 Pure. The layout is that of the kernel's C(fs/ext4/ext4.h), little endian.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

@@ -5,8 +5,6 @@
 
 Pure. A device path proves nothing: on the other node it may lead to a different disk, which would turn out to be empty
 at the first failover. The proof is that one node reads what the other has just written.
-
-This module util is private to the collection.
 """
 
 from __future__ import annotations

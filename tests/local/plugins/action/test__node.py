@@ -88,6 +88,7 @@ def test_the_installed_code_is_used_unless_it_was_edited(collection, tmp_path):
     look = {"port": 1, "text": ""}
     installed, copied = "'/releases/' in found.file", "'/pgha-code/' in found.file"
     play(tmp_path, [*call("look", look, installed), edit, *call("look", look, copied)])
+    assert len(list((tmp_path / "pgha-code").glob("*/pgha/sample.py"))) == 1
 
 
 @pytest.mark.parametrize(

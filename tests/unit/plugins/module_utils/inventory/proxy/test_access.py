@@ -9,7 +9,8 @@ import random
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import host_entries_in
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import Entry
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy.deployed import host_entries_in
 
 PROXY, NETWORKS, SCRAM = "10.0.0.9", ["10.0.0.0/24", "10.0.1.0/24"], "scram-sha-256"
 LAYOUT = {**dict.fromkeys(proxy_access.TITLES, True), "hosts": {"p1": PROXY}, "addresses": [PROXY], "nodes": {}}
@@ -17,7 +18,8 @@ EVERY = set(proxy_access.TITLES)
 
 
 def access(*per_node):
-    rules = [proxy_access.rules_of(host_entries_in("\n".join(lines))) for lines in per_node]
+    entries = [[Entry(**entry) for entry in host_entries_in("\n".join(lines))] for lines in per_node]
+    rules = list(map(proxy_access.rules_of, entries))
     return proxy_access.access(LAYOUT, rules, NETWORKS, [])
 
 
