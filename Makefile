@@ -186,6 +186,10 @@ bench-busy: venv programs ## Measure outage and time to redundancy under the app
 bench-move: venv programs ## Measure the write outage of a logical move by database size, beside a switchover
 	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.move
 
+.PHONY: bench-playbooks
+bench-playbooks: venv programs ## Time the playbooks and the verbs of pgha with 2 and 100 databases, beside the last release
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.playbooks
+
 .PHONY: bench-large
 bench-large: venv programs ## Measure failover, rejoin, clone, backup and restore at 20 GB, with the peak memory of our processes
 	PGHA_TEST_PATIENCE=$${PGHA_TEST_PATIENCE:-3} PYTHONPATH=$(COLLECTIONS) python -m tests.bench.large

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the table that a file in the WAL belonged to. The catalog has forgotten a dropped one, so names are recorded."""
+"""Finds the table that a file in the WAL belonged to. The catalog forgets a dropped one, so names are recorded."""
 
 from __future__ import annotations
 

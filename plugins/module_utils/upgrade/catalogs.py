@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the databases hold that an upgrade depends on: extensions, collations, slots and statistics. Runs as postgres."""
+"""What an upgrade depends on in the databases: extensions, collations, slots and statistics. Runs as postgres."""
 
 from __future__ import annotations
 

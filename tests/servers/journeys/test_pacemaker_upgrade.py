@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three busy pacemaker nodes that 0.3.0 has deployed take this tree without a restart."""
+"""Busy pacemaker nodes that a release has deployed take this tree without a restart."""
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.operations import steps, upgrades
@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import steps, upg
 RUNNING = "systemctl list-units --plain --no-legend --type=service --state=running 'pgha-*' | cut -d. -f1"
 
 
-pytestmark = pytest.mark.on("pacemaker_from_0_3_0")
+pytestmark = pytest.mark.on("pacemaker_from_0_3_0", "pacemaker_from_0_4_0")
 
 
 def test_the_release_deploys(application, example):
@@ -24,6 +24,10 @@ def test_the_upgrade_restarts_nothing_and_leaves_three_services(application, exa
 
 def test_switchover(application):
     steps.must_switch_over_from_a_node(application)
+
+
+def test_rebuild(application):
+    steps.must_rebuild_from_a_node(application)
 
 
 def test_crash(application):

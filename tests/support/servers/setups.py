@@ -167,6 +167,7 @@ _JOURNEYS = {
     "vote_from_0_4_0": _released(releases.RELEASE_0_4_0, untidy=True),
     "vote_from_0_3_0": _released(releases.RELEASE_0_3_0),
     "vote_from_0_2_0": _released(releases.RELEASE_0_2_0),
+    "pacemaker_from_0_4_0": Setup(Example("pacemaker"), commit=releases.RELEASE_0_4_0),
     "pacemaker_from_0_3_0": Setup(Example("pacemaker", additions=(THIRD_NODE,)), commit=releases.RELEASE_0_3_0),
     "ordinary_days": Setup(Example("minimal", release="trixie", additions=(_ON_ONE_NETWORK,), renamed=COMPANY_NAMES)),
     "whole_life": Setup(Example("vote", additions=(BACKUPS, PROXY_PAIR), bare=True)),

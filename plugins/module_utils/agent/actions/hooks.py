@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passes the agent's events to the alert hooks. Each hook has its own thread, so none blocks the agent or another hook."""
+"""Passes the agent's events to the alert hooks. Each has its own thread, so none blocks the agent or another."""
 
 from __future__ import annotations
 
