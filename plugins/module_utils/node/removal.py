@@ -32,6 +32,8 @@ from ..postgres.gateway import Session
 from ..postgres.instance import PASSWORD_FILE, Instance
 from ..postgres.model import State
 from ..runtime import site_state
+from . import config
+from .managers.agent import AgentManager
 
 JOURNAL = Path("/var/lib/pgha-removal")
 """Exists on the primary from just before its shutdown until it runs again."""
@@ -116,7 +118,7 @@ class Removal:
     def _stop(self, instance: Instance) -> None:
         # pgha-agent leaves PostgreSQL running when it stops, and starts it again unless it is paused.
         if AGENT.exists() and self.runner(["systemctl", "is-active", "pgha-agent"], timeout=30).rc == 0:
-            self._run(str(AGENT), "pause")
+            AgentManager(config.load()).set_paused(True)
             self._run("systemctl", "stop", instance.unit)
         self._disable(MANAGERS)
         if pgdata.postmaster_pid(instance.data) is not None:

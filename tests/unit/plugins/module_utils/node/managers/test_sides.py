@@ -96,3 +96,18 @@ def test_a_promotion_after_the_preconditions_were_checked_stops_an_operation(mon
     monkeypatch.setattr(pacemaker.PacemakerManager, "_promoted", lambda _self: [promoted])
     with pytest.raises(PghaError, match=f"{promoted} has been promoted in the meantime"):
         operation(pacemaker.PacemakerManager(CONFIG, lambda argv, **_options: pytest.fail(f"it ran {argv}")))
+
+
+def test_a_forced_promotion_claims_first_and_marks_the_node_current_until_its_next_boot(monkeypatch):
+    """pgha-guard does the latter only if a standby had every commit, so never for a single node in async mode."""
+    steps = []
+    monkeypatch.setattr(pacemaker.PacemakerManager, "_promoted", lambda _self: [])
+    monkeypatch.setattr(pacemaker.PacemakerManager, "_claim", lambda _self: steps.append("claim"))
+    monkeypatch.setattr(
+        pacemaker, "change_node", lambda _, wanted, _wait: steps.append((wanted.attributes, wanted.lifetime))
+    )
+    monkeypatch.setattr(pacemaker, "answers", lambda _config: True)
+    monkeypatch.setattr(pacemaker, "clear_failures", lambda *_arguments: None)
+    monkeypatch.setattr(pacemaker, "promoted_nodes", lambda *_arguments: ["n2"])
+    pacemaker.PacemakerManager(CONFIG, None).force_promote(print)
+    assert steps == ["claim", ({"pgha-current": "yes"}, "reboot"), ({"pgha-data": "ready"}, "forever")]
