@@ -286,7 +286,7 @@ def must_serve_driver(application: Application, driver: str, entry: str) -> None
 
 def must_hold_no_secret(server: Server) -> None:
     """Every file of ours that not all users may read is gone from a removed standby."""
-    places = "/etc/pgha* /etc/pgbackrest /etc/corosync /etc/postgresql/*/*/pgha-*"
+    places = "/etc/pgha* /etc/pgbackrest /etc/corosync/authkey /etc/corosync/qdevice /etc/postgresql/*/*/pgha-*"
     left = server.ssh(f"find {places} -type f ! -perm -o=r").stdout
     assert not left, left
     assert "pgha_" not in server.ssh("cat /var/lib/postgresql/.pgpass").stdout

@@ -103,9 +103,7 @@ def test_a_forced_promotion_claims_first_and_marks_the_node_current_until_its_ne
     steps = []
     monkeypatch.setattr(pacemaker.PacemakerManager, "_promoted", lambda _self: [])
     monkeypatch.setattr(pacemaker.PacemakerManager, "_claim", lambda _self: steps.append("claim"))
-    monkeypatch.setattr(
-        pacemaker, "change_node", lambda _, wanted, _wait: steps.append((wanted.attributes, wanted.lifetime))
-    )
+    monkeypatch.setattr(pacemaker, "change_node", lambda _, node, _wait: steps.append((node.attributes, node.lifetime)))
     monkeypatch.setattr(pacemaker, "answers", lambda _config: True)
     monkeypatch.setattr(pacemaker, "clear_failures", lambda *_arguments: None)
     monkeypatch.setattr(pacemaker, "promoted_nodes", lambda *_arguments: ["n2"])
