@@ -10,9 +10,9 @@ minor_changes:
 removed_features:
   - >-
     The commands ``pgha-agent pause``, ``pgha-agent resume``, ``pgha-agent switchover``, ``pgha-agent failover`` and ``pgha-agent forget`` are
-    gone, with the options ``--standby`` and ``--timeout``. Write ``pgha`` for ``pgha-agent``.
+    gone, with their options ``--peer-is-off``, ``--stop``, ``--standby`` and ``--timeout``. Write ``pgha`` for ``pgha-agent``; it has the first two options.
     ``pgha switchover`` and ``pgha failover`` check the preconditions of their
     playbooks and ask for confirmation, so add ``--yes`` in a script. On a cluster without fence devices, add ``--peer-is-off`` to ``pgha failover``.
   - >-
-    The entry points ``switchover``, ``failover``, ``rebuild_standby``, ``restart_standby``, ``joined``, ``halt``, ``forget`` and ``fence_test`` of
+    The entry points ``switchover``, ``failover``, ``rebuild_standby``, ``restart_standby``, ``joined``, ``halt``, ``forget``, ``resolve`` and ``fence_test`` of
     the stack roles are gone. Import the playbook of the operation instead.

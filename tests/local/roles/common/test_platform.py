@@ -36,7 +36,7 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
         task
         for path in house.files("playbooks/*.yml", "roles/*/tasks/*.yml")
         for task in house.mappings(house.load(path))
-        if task.get("ansible.builtin.include_role") == {"name": "pgha.cluster.common"}
+        if task.get("ansible.builtin.import_role") == {"name": "pgha.cluster.common", "rolespec_validate": False}
     ]
     assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/private/_inspect.yml"))
     preflights = [

@@ -44,9 +44,8 @@ def test_two_agents_form_a_cluster_and_switch_over(tmp_path: Path) -> None:
         lines: list[str] = []
         tracker, before = OperationTracker(one.ask, lines.append), len(one.server.vip_updates)
         assert tracker.track("switchover", 10) == 0
-        assert tracker.result["primary"] == "n2"
-        assert tracker.result["milliseconds"] < 5000
-        assert tracker.result["phases"][0]["kind"] == "asked"
+        assert "asked: " in lines[0] and lines[-1].endswith("n2 is primary and accepts writes")
+        assert int(lines[-1].split()[0]) < 5000
         assert any("offer" in line for line in lines)
         await_status(two, role="primary", reign=2, write=True, redundant=True)
         await_status(one, role="standby", reign=2, postgres="standby", wanted="")
