@@ -56,8 +56,8 @@ class PlaybookResult:
 
     @property
     def errors(self) -> str:
-        """Ansible's error lines."""
-        return "\n".join(line for line in self.output.splitlines() if line.startswith(("[ERROR]", "fatal:", "failed:")))
+        """Ansible's errors, each with all lines of its message."""
+        return "\n".join(re.findall(r"(?m)^(?:\[ERROR\].*(?:\n(?!fatal:|failed:).+)*|fatal:.*|failed:.*)", self.output))
 
     @property
     def first_failure(self) -> str:
