@@ -35,8 +35,8 @@ class Settings:
     """The content of :data:`PATH`, which only root may read.
 
     :ivar nodes: the addresses of each database node.
-    :ivar facts: the options of the module server_info.
-    :ivar expected: the option of that name of the module cluster_status.
+    :ivar facts: the arguments of ``stacks.survey.read``.
+    :ivar expected: the value of ``pgha_config.expected``.
     :ivar vips: the ``address`` and ``prefix`` of each kind of VIP.
     """
 

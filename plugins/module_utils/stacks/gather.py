@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gathers the facts of this database node, for the module server_info and the command ``pgha``."""
+"""Gathers the facts of this database node, for the playbooks and the command ``pgha``."""
 
 from __future__ import annotations
 
@@ -150,7 +150,7 @@ def _of_hung_node(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 
 
 def gather(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
-    """Return the facts that the options of server_info ask for."""
+    """Return the facts that the arguments of ``survey.read`` ask for."""
     return _of_hung_node(params, runner) or _read(params, runner)
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the facts that the module server_info returns on every stack: the service, the disk and the fence checks."""
+"""Parses the facts that a node reports on every stack: the service, the disk and the fence checks."""
 
 from __future__ import annotations
 

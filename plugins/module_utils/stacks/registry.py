@@ -65,7 +65,7 @@ def stack_named(name: object) -> Stack:
 def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, Any]) -> ClusterState:
     """Parse the result of the filter ``observed``.
 
-    :param expected: the option of that name of the module cluster_status.
+    :param expected: the value of ``pgha_config.expected``.
     """
     config = ClusterConfig(
         name=expected["cluster"],
