@@ -83,7 +83,12 @@ def test_production_is_kept_after_the_other_site_was_promoted_behind_a_cut_link(
         print(message, status["next"], flush=True)
         assert f"only {production.cluster_name} has" in message and f"only {other.cluster_name} has" in message
         assert all(step.startswith("decide which site") for step in status["next"] if "rebuild_standby" in step)
-    production.playbooks.must("promote_cluster", pgha_confirm=production.cluster_name, pgha_accept="peer_data_loss")
+    kept = production.playbooks.must(
+        "promote_cluster", pgha_confirm=production.cluster_name, pgha_accept="peer_data_loss"
+    )
+    # The other site may have consumed the publisher's changes.
+    assert "DISABLED: the subscription rates" in kept.output
+    sites.application.office.resynchronise(sites.application.ask_legacy)
     assert {other.must_sql(server, TABLES) for server in other.servers()} == {"only_test"}
     sites.application.resume()
     other.playbooks.must("rebuild_standby")
