@@ -102,10 +102,10 @@ def take_over(order: Order, token: str, ended: bool = False, limits: Limits | No
     if ended:
         other_side.touch()
         return job.follow(request, work)
-    started.unlink(missing_ok=True)
-    other_side.unlink(missing_ok=True)
     if job.runs():
         raise operations.busy(node.name)
+    started.unlink(missing_ok=True)
+    other_side.unlink(missing_ok=True)
     job.follow(request, work, seconds=0)
     while not started.exists() and job.runs():
         time.sleep(0.02)
