@@ -118,8 +118,8 @@ def test_a_backup_outlasts_a_call_by_root_and_a_reload_of_the_certificates(clust
         proxy.must(f"until {copies}; do sleep 0.05; done; {signal}=STOP", timeout=180)
     for server in cluster.lab:
         server.must("systemctl reload pgha-backup-shop-server")
-    module = r"pgrep --full '^\S*python3[.0-9]*( \S*AnsiballZ\S*)?$'"
-    wait_until(lambda: proxy.ssh(module).rc == 1, 30, "the killed playbook's module has ended")
+    module = r"pgrep --full '^\S*python3[.0-9]* -I -$'"
+    wait_until(lambda: proxy.ssh(module).rc == 1, 30, "the call of the killed playbook has ended")
     proxy.must(f"{signal}=CONT")
     assert "the job of an interrupted run" in cluster.playbooks.must("backup", pgha_backup_type="full").output
     application.must_have_status_ok()
