@@ -10,7 +10,7 @@
 - name: Set up the database nodes
   ansible.builtin.import_playbook: private/_nodes.yml
 
-- name: Apply the access rules
+- name: Apply the settings and the access rules
   ansible.builtin.import_playbook: private/_access.yml
 
 - name: Set up the application's roles and databases

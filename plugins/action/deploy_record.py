@@ -18,6 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.release import __version__
 
+from ..module_utils.common.deploy.phases import SETTINGS, SHARED_SETTINGS
 from ..module_utils.inventory.schema import INVENTORY, PREFIX
 from ..module_utils.inventory.variables import canonical
 from ..plugin_utils.variable_references import CONTAINERS, references
@@ -77,10 +78,21 @@ class ActionModule(_node.ActionModule):
         """Add the inputs to the arguments."""
         asked = {key: self._value(variables[key], variables) for key in names() if key in variables}
         asked |= {PREFIX + key: canonical(key, asked[PREFIX + key]) for key in INVENTORY if PREFIX + key in asked}
+        for variable in (name for name in SETTINGS if name in variables):
+            asked |= self._shared_settings(variable, variables)
         # With the secrets as the key, so that a host cannot guess a password from its hash.
         secret = _json(asked.get("pgha_secrets"))
         inputs = {key: hmac.digest(secret, _json(value), "sha256").hex()[:24] for key, value in asked.items()}
         return super().call(name, {**arguments, "asked": own_digest(), "inputs": inputs}, variables)
+
+    def _shared_settings(self, variable: str, variables: dict[str, Any]) -> dict[str, Any]:
+        """Return the settings that other files are derived from. If they cannot be told here, all of them count."""
+        try:
+            settings = json.loads(json.dumps(self._templar.template(variables[variable])))
+        except (AnsibleError, TypeError):
+            return {f"{variable}.all": references(variables[variable], variables, MAGIC)}
+        named = canonical("postgresql_settings", settings).items()
+        return {f"{variable}.{name.lower()}": value for name, value in named if name.lower() in SHARED_SETTINGS}
 
     def _value(self, given: Any, variables: dict[str, Any]) -> Any:
         """Return the templated value of a variable.

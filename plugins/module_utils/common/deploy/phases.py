@@ -12,9 +12,16 @@ from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
 PROXIES = ("haproxy", "pgbouncer", "pgpool")
-PHASES = ("hosts", "locales", "nodes", "services", "backups", "monitoring", "access", *PROXIES)
+PHASES = ("hosts", "locales", "nodes", "services", "backups", "monitoring", "settings", "access", *PROXIES)
 _NODES = ("hosts", "nodes", "services", "backups", "monitoring")
 """The stack's role builds on the phase ``hosts``, and the services on the nodes on the stack."""
+
+SETTINGS = ("pgha_postgresql_settings", "postgresql_settings")
+SHARED_SETTINGS = (
+    "ident_file", "max_connections", "unix_socket_directories", "wal_level", "wal_receiver_status_interval",
+    "wal_receiver_timeout", "wal_sender_timeout",
+)  # fmt: skip
+"""Other files are derived from these, so each is also an input of its own: ``<variable>.<setting>``."""
 
 VARIABLES: Mapping[str, tuple[str, ...]] = {
     # Every deploy applies the roles and databases themselves.
@@ -22,8 +29,8 @@ VARIABLES: Mapping[str, tuple[str, ...]] = {
     "pgha_databases": ("locales", "pgbouncer"),
     "pgha_accept_hba_bypass": (),
     "postgresql_hba": ("access",),
-    "pgha_postgresql_settings": _NODES,
-    "postgresql_settings": _NODES,
+    **dict.fromkeys(SETTINGS, ("settings",)),
+    **{f"{name}.*": _NODES for name in SETTINGS},
     "postgresql_ident": _NODES,
     "postgresql_limits": _NODES,
     "pgha_sizing": _NODES,
@@ -40,6 +47,7 @@ VARIABLES: Mapping[str, tuple[str, ...]] = {
 }
 STATE: Mapping[str, tuple[str, ...]] = {
     "/etc/postgresql/*/pg_hba.conf": ("access",),
+    "/etc/postgresql/*/conf.d/50-pgha.conf": ("settings",),
     "/etc/hosts": ("hosts",),
     "/etc/pgha-rules*": ("hosts",),
     "/proc/sys/*": ("hosts",),
@@ -74,4 +82,4 @@ def needed(changed: Iterable[str], table: Mapping[str, tuple[str, ...]]) -> list
 def needs_facts(phases: Iterable[str]) -> bool:
     """Return whether a phase reads the installed packages and running services, which ``hosts`` would collect."""
     due = set(phases)
-    return "hosts" not in due and bool(due - {"access"})
+    return "hosts" not in due and bool(due - {"settings", "access"})

@@ -3,12 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The inputs of a deploy: the collection's files, and every variable that a role takes."""
 
+import re
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.action import deploy_record
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy.phases import SHARED_SETTINGS
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.failover import timeout_rules
 from ansible_collections.pgha.cluster.plugins.plugin_utils.variable_references import references
+from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 
 CASES: list[tuple[dict[str, Any], bool]] = [
@@ -66,3 +70,31 @@ def test_a_changed_collection_changes_the_inputs(tmp_path: Path, monkeypatch: py
     assert digest() == before
     (tmp_path / "roles/x").touch()
     assert digest() != before
+
+
+def test_a_setting_needs_only_a_reload_unless_other_files_are_derived_from_it(tmp_path):
+    task = {"path": str(tmp_path / "record"), "trees": []}
+
+    def call(function, settings):
+        action = {"call": f"stacks.deploy_record.{function}", "with": task}
+        return {
+            "pgha.cluster.deploy_record": action,
+            "vars": {"pgha_postgresql_settings": settings},
+            "register": "found",
+        }
+
+    tasks = [call("write", {"work_mem": "4MB"})]
+    for settings in (
+        {"work_mem": "8MB"},
+        {"work_mem": "4MB", "WAL_level": "logical"},
+        {"work_mem": "{{ only_a_role }}"},
+    ):
+        tasks += [call("differences", settings), show("found.phases")]
+    ordinary, shared, unknown = evaluate(tmp_path, {"tasks": tasks, "environment": {"PATH": str(tmp_path)}})
+    assert (ordinary, "services" in shared, "services" in unknown) == (["settings"], True, True)
+
+
+def test_every_setting_that_a_role_or_a_timeout_reads_is_known_as_shared():
+    text = " ".join(path.read_text() for path in house.files("roles/*.yml", "roles/*.j2", "playbooks/*.yml"))
+    read = set(re.findall(r"(?:postgresql_settings|__postgresql_wanted|_agent_settings)(?:\.|\[')(\w+)", text))
+    assert read | set(timeout_rules.SETTINGS) == set(SHARED_SETTINGS)
