@@ -42,6 +42,12 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname != pgha_config.target
 
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.import_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
     - name: Promote the node
       pgha.cluster._node:
         call: control.tasks.failover
@@ -55,7 +61,7 @@
             agent: "{{ pgha_config.capabilities.agent }}"
             streaming: "{{ pgha_config.capabilities.streaming }}"
             unit: "{{ pgha_config.service.unit | default('') }}"
-            instance: "{{ __postgresql_instance | default({}) }}"
+            instance: "{{ {} if pgha_config.service else __postgresql_instance }}"
       register: __pgha_promoted
 
     - name: Show the result

@@ -131,7 +131,7 @@
     - name: Show the next step
       ansible.builtin.debug:
         msg:
-          - "{{ pgha_leaving }} has left the cluster. Its data is kept on it, in {{ postgresql_data_directory }}."
+          - "{{ pgha_leaving }} has left the cluster. Its data directory is kept on it."
           - "Next: remove {{ pgha_leaving }} from the inventory."
       run_once: true
 
