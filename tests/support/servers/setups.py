@@ -255,6 +255,7 @@ _OTHERS = {
     "pacemaker_take_over": Setup(Example("pacemaker", variables=_STREAMING)),
     "keepalived_take_over": Setup(Example("keepalived", variables=_STREAMING)),
     "pacemaker_from_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
+    "pacemaker_of_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
     "vote_from_0_1_0": Setup(Example("vote"), commit=releases.FORMAT_1),
 }
 
