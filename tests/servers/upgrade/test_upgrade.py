@@ -59,7 +59,8 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_
     cluster.playbooks = releases.playbooks_of(tree, inventory, variables)
     # At this verbosity Ansible prints the file of each task.
     first = cluster.playbooks.must("deploy", "-vv").output
-    assert f"task path: {tree}/.collections/" in first
+    # Ansible masks each no_log value of that release everywhere, even a digit in the temporary directory.
+    assert re.search(r"task path: \S*/release[^/]*/\.collections/", first)
     assert f"task path: {PROJECT}/" not in first
     cluster.wait_healthy()
     create_ledgers(cluster)
