@@ -164,7 +164,19 @@ def local_postgres(
         finally:
             for pid_file in (*server.directory.glob("*/postmaster.pid"), *server.directory.glob("*/*/postmaster.pid")):
                 server.spawn("pg_ctl", "stop", "-D", pid_file.parent, "-m", "immediate").communicate()
-            for process in Path("/proc").iterdir():
-                with contextlib.suppress(OSError):
-                    if process.name.isdigit() and (process / "cwd").readlink().is_relative_to(name):
-                        os.kill(int(process.name), signal.SIGKILL)
+            wait_until(lambda: not _kill_users_of(name), 60, f"no process uses {name}")
+
+
+def _kill_users_of(directory: str) -> list[int]:
+    """Kill the processes that work in a directory, and return them.
+
+    A daemon, such as pgBackRest's asynchronous archiver, leaves its working directory, but names it in its arguments.
+    """
+    killed = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            is_inside = (process / "cwd").readlink().is_relative_to(directory)
+            if is_inside or directory.encode() in (process / "cmdline").read_bytes():
+                os.kill(int(process.name), signal.SIGKILL)
+                killed.append(int(process.name))
+    return killed
