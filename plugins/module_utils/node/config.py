@@ -83,7 +83,7 @@ class NodeConfig:
         """Where we and the cluster manager write, apart from the data. Not all of them exist."""
         names = ("pgha", "pgha-node", "pgha-site", "pgha-backup", f"pgha-etcd-{self.cluster}", "pgha-zookeeper")
         state = [Path("/var/lib", name) for name in (*names, "pacemaker", "corosync")]
-        logs = [Path("/var/log", name) for name in ("postgresql", "pacemaker")]
+        logs = filter(None, [self.instance.log_directory, Path("/var/log/pacemaker")])
         return [self.manager_directory, *state, *logs]
 
 

@@ -27,13 +27,14 @@ from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.text.redaction import masked
 from ..postgres import harmless_log
+from ..postgres.instance import Instance
 
 MAX_BYTES = 16 << 20
 """Of each log, from its end."""
 JOURNAL_LINES = 100_000
 FILES = """
 /etc/os-release /etc/hosts /etc/pgha-rules.d/*.nft /etc/systemd/system/pgha-*.* /etc/systemd/system/*.d/pgha*.conf
-/etc/postgresql/*/*/*.conf /etc/postgresql/*/*/conf.d/*.conf /etc/pgha/agent.json /etc/pgha/node.json
+/etc/pgha/agent.json /etc/pgha/node.json
 /etc/pgha/patroni.json /etc/pgha/relays/* /etc/pgha/backup/*.json /etc/pgha/zookeeper/zoo.cfg /etc/patroni/config.yml
 /etc/corosync/corosync.conf /etc/keepalived/keepalived.conf /etc/drbd.d/*.res /etc/pgbackrest/conf.d/pgha-*.conf
 /etc/pgha-haproxy/haproxy.cfg /etc/pgha-pgbouncer/pgbouncer.ini /etc/pgha-pgbouncer/hba.conf
@@ -53,7 +54,8 @@ COMMANDS = (
     "crm_mon --one-shot --include=all", "cibadmin --query",
     "corosync-quorumtool -s", "drbdsetup status --verbose", "patronictl -c /etc/patroni/config.yml list",
 )  # fmt: skip
-LOGS = "/var/log/postgresql/*"
+PACKAGE_CONFIG, PACKAGE_LOGS = "/etc/postgresql/*/*", "/var/log/postgresql"
+"""Where to look on a host whose deploy has failed before it wrote the instance."""
 CLUSTER_LOGS = "/var/log/pgbackrest/*.log* /var/log/pacemaker/pacemaker.log*"
 """These programs see no statement."""
 _PATRONI = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} [A-Z]+: \S")
@@ -98,10 +100,24 @@ def without_quotes(text: str) -> str:
     return "\n".join(map(harmless_log.without_quotes, text.split("\n")))
 
 
-def files(further: Iterable[str] = ()) -> dict[str, str]:
+def _postgresql_files(instance: Instance) -> Iterator[str]:
+    directory = glob.escape(instance.config_directory) or PACKAGE_CONFIG
+    yield from (f"{directory}/*.conf", f"{directory}/conf.d/*.conf")
+    if instance.data_directory:
+        yield f"{glob.escape(instance.data_directory)}/postgresql.auto.conf"
+
+
+def _postgresql_logs(instance: Instance) -> Iterator[str]:
+    # The whole directory, for the rotated logs and those from before a major upgrade.
+    yield f"{glob.escape(str(instance.log_directory or PACKAGE_LOGS))}/*"
+    if instance.data_directory:
+        yield f"{glob.escape(instance.data_directory)}/log/*"
+
+
+def files(instance: Instance) -> dict[str, str]:
     """Return the configuration files by path."""
     found = {}
-    for path in _matching([*FILES.split(), *further]):
+    for path in _matching([*FILES.split(), *_postgresql_files(instance)]):
         found[str(path)] = text = _tail(path)
         with contextlib.suppress(ValueError):
             found[str(path)] = without_quotes(json.dumps(masked(json.loads(text))))
@@ -190,11 +206,8 @@ def journal_entries(text: str) -> Iterator[Entry]:
             yield int(record["__REALTIME_TIMESTAMP"]) / 1e6, source, kept
 
 
-def logs(runner: Runner, hours: int, further: Iterable[str] = ()) -> list[Entry]:
-    """Return the harmless entries of the journal and of every log file, in no particular order.
-
-    :param further: more logs of PostgreSQL.
-    """
+def logs(runner: Runner, hours: int, instance: Instance) -> list[Entry]:
+    """Return the harmless entries of the journal and of every log file, in no particular order."""
     now = time.time()
     since = now - hours * 3600
     fields = "MESSAGE,SYSLOG_IDENTIFIER,UNIT,_COMM,_PID,_SYSTEMD_UNIT,_TRANSPORT"
@@ -203,7 +216,7 @@ def logs(runner: Runner, hours: int, further: Iterable[str] = ()) -> list[Entry]
         journal_entries(runner([*argv, f"--since=@{since:.0f}", f"--lines={JOURNAL_LINES}"], timeout=300).stdout)
     )
     for patterns, reduced in (
-        ([*LOGS.split(), *further], harmless_log.entry),
+        (list(_postgresql_logs(instance)), harmless_log.entry),
         (CLUSTER_LOGS.split(), harmless_log.without_quotes),
     ):
         for path in _matching(patterns):

@@ -9,17 +9,23 @@ import json
 import zlib
 
 from ..common.calls import Result, reads
+from ..common.errors import PghaError
 from ..common.runner import run
 from ..node import config, support
+from ..postgres.instance import Instance
 
 
 @reads
 def collect(hours: int = 24) -> Result:
     """Return the files, the state and the logs of the last hours. They still have secrets, so call it with no_log."""
-    data = config.load().instance.data_directory if config.PATH.exists() else ""
+    try:
+        instance = config.load().instance
+    except PghaError:
+        # A bundle is needed most after a deploy has failed, or a file was damaged.
+        instance = Instance()
     found = {
-        "files": support.files([f"{data}/postgresql.auto.conf"] if data else []),
+        "files": support.files(instance),
         "outputs": support.outputs(run),
-        "logs": support.logs(run, hours, [f"{data}/log/*"] if data else []),
+        "logs": support.logs(run, hours, instance),
     }
     return {"packed": base64.b64encode(zlib.compress(json.dumps(found).encode())).decode()}

@@ -75,6 +75,11 @@ class Instance:
         return Path(self.config_file) if self.config_file else self.config / "postgresql.conf"
 
     @property
+    def log_directory(self) -> Path | None:
+        """The directory that holds the server log; None on a host without PostgreSQL."""
+        return Path(self.log_file).parent if self.log_file else None
+
+    @property
     def socket(self) -> str:
         """The path of the Unix socket."""
         return f"{self.socket_directory}/.s.PGSQL.{self.port}"

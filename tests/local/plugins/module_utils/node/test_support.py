@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.node import support
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.harmless_log import CATALOGS
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 SETTINGS = (
@@ -52,8 +53,8 @@ def test_no_format_or_language_has_a_value_and_the_rest_stays(monkeypatch, langu
         server.must("psql", "--file=client.sql", PGAPPNAME="Hush")
         server.stop()
         assert ["Hush" in file.read_text() for file in (server.data / "log").iterdir()] == [True] * 3
-        monkeypatch.setattr(support, "LOGS", "")
-        found = support.logs(lambda *_argv, **_options: Completed(0, "", ""), 1, [f"{server.data}/log/*"])
+        monkeypatch.setattr(support, "PACKAGE_LOGS", str(server.directory / "none"))
+        found = support.logs(lambda *_argv, **_options: Completed(0, "", ""), 1, Instance(str(server.data)))
     assert [text for _at, _source, text in found if "Hush" in text] == []
     for name in ("server", "server.csv", "server.json"):
         kept = "\n".join(text for _at, source, text in found if source == name)

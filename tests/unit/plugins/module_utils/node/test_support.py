@@ -3,14 +3,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How a host's logs and files are read for a support bundle."""
 
+import base64
+import functools
 import gzip
 import json
 import time
+import zlib
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.node import support
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import support_bundle
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import harmless_log
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 
 NOON = 1_700_049_600.0
 """2023-11-15 12:00 UTC."""
@@ -30,12 +35,11 @@ def test_a_stamp_without_a_year_is_never_in_the_future():
 
 
 def test_rotated_logs_are_read(tmp_path, monkeypatch):
-    monkeypatch.setattr(support, "LOGS", f"{tmp_path}/*.log*")
     monkeypatch.setattr(support, "CLUSTER_LOGS", "")
     now = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime())
     text = f"2001-01-01 00:00:00 UTC LOG:  old\n{now} LOG:  shutting down\n"
     (tmp_path / "pg.log.2.gz").write_bytes(gzip.compress(text.encode()))
-    found = support.logs(lambda *_argv, **_options: Completed(0, "", ""), 1)
+    found = support.logs(lambda *_argv, **_options: Completed(0, "", ""), 1, Instance(log_file=f"{tmp_path}/pg.log"))
     assert [entry[1:] for entry in found] == [("pg", "LOG:  shutting down")]
 
 
@@ -79,14 +83,38 @@ def test_the_journal_has_the_kernel_and_what_systemd_says_of_our_units():
 
 
 def test_json_is_masked_by_key_and_a_link_is_not_followed(tmp_path, monkeypatch):
-    monkeypatch.setattr(support, "FILES", f"{tmp_path}/*.conf")
+    monkeypatch.setattr(support, "FILES", "")
     (tmp_path / "a.conf").write_text('{"secret": "Hush", "hooks": {"failover": "Hush"}, "port": 1}')
     (tmp_path / "key").write_text("Hush")
     (tmp_path / "b.conf").symlink_to(tmp_path / "key")
-    texts = list(support.files().values())
+    texts = list(support.files(Instance(config_directory=str(tmp_path))).values())
     assert len(texts) == 1
     text = texts[0]
     assert "Hush" not in text and '"port": 1' in text
+
+
+@pytest.mark.parametrize("described", ["instance", "no file", "damaged"])
+def test_the_instance_names_the_files_and_without_one_the_packages_do(described, tmp_path, monkeypatch):
+    own, packaged, node = tmp_path / "own[1]", tmp_path / "packaged", tmp_path / "node.json"
+    for directory in (own, packaged):
+        (directory / "conf.d").mkdir(parents=True)
+        (directory / "conf.d/50-pgha.conf").write_text("port = 5432")
+        now = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime())
+        (directory / f"{directory.name}.log").write_text(f"{now} LOG:  shutting down\n")
+    instance = {"config_directory": str(own), "log_file": f"{own}/{own.name}.log"}
+    settings = {"cluster": "c", "name": "n1", "stack": "vote", "instance": instance}
+    if described != "no file":
+        node.write_text(json.dumps(settings) if described == "instance" else "{")
+    monkeypatch.setattr(support_bundle.config, "load", functools.partial(support_bundle.config.load, node))
+    monkeypatch.setattr(support_bundle, "run", lambda *_argv, **_options: Completed(0, "", ""))
+    for name in ("FILES", "CLUSTER_LOGS"):
+        monkeypatch.setattr(support, name, "")
+    for name in ("PACKAGE_CONFIG", "PACKAGE_LOGS"):
+        monkeypatch.setattr(support, name, str(packaged))
+    found = json.loads(zlib.decompress(base64.b64decode(support_bundle.collect()["packed"])))
+    read = own if described == "instance" else packaged
+    assert list(found["files"]) == [f"{read}/conf.d/50-pgha.conf"]
+    assert [source for _at, source, _text in found["logs"]] == [read.name]
 
 
 def test_what_the_status_may_quote_of_a_log_is_withheld_from_the_bundle():
