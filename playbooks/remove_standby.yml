@@ -131,7 +131,7 @@
     - name: Show the next step
       ansible.builtin.debug:
         msg:
-          - "{{ pgha_leaving }} has left the cluster. Its data directory is kept on it."
+          - "{{ pgha_leaving }} has left the cluster. {{ hostvars['localhost']['pgha_removal']['kept'] }}"
           - "Next: remove {{ pgha_leaving }} from the inventory."
       run_once: true
 

@@ -73,13 +73,17 @@ def check(
             next_step=NAME_TARGET,
         )
     node = cluster.node(target)
+    # An unreachable node has reported no path, and that of another node may differ.
+    path = node.data.layout.path if node else ""
+    kept = f"Its data is kept on it, in {path}." if path else "Its data directory is kept on it."
     return {
+        "kept": kept,
         "reached": bool(node and node.reached),
         "target": target,
         "slot": slot_name(target),
         "primary": cluster.primary.name if cluster.primary else "",
         "lines": [
             *(reason.message for reason in verdict.reasons),
-            f"{target} leaves the cluster; its data directory is left in place.",
+            f"{target} leaves the cluster. {kept}",
         ],
     }

@@ -189,6 +189,7 @@ def test_a_node_is_removed_under_load_even_after_an_interruption(
         assert "remove_standby.yml -e pgha_target=db3" in str(report["next"]), report
         result = three.must("remove_standby", pgha_target="db3")
         assert "remove db3 from the inventory" in result.output
+        assert "db3 has left the cluster. Its data is kept on it, in /var/lib/postgresql/" in result.output
         clients.playbooks = Playbooks(three.inventory, three.variables)
         clients.database = PAIR
         run.primary_is(run.primary)

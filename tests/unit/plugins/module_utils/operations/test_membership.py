@@ -12,6 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.config import ClusterConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import ManagerState, Votes
 from ansible_collections.pgha.cluster.plugins.module_utils.model.service import Role
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import remove_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.add_standby import add_verdict, joined
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import joining
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_standby import remove_verdict
@@ -175,6 +176,23 @@ def test_removing(situation: ClusterState, value: Value, codes: list[str]) -> No
     verdict = remove_verdict(situation, "n3")
     assert against(verdict) == codes
     assert verdict.value is value
+
+
+@pytest.mark.parametrize(
+    ("postgres", "kept"),
+    [
+        ({"role": "standby", "ground": {"data_directory": "/srv/n3"}}, "Its data is kept on it, in /srv/n3."),
+        ({}, "Its data directory is kept on it."),
+    ],
+)
+def test_a_removal_names_the_kept_data_directory(postgres: dict[str, Any], kept: str, monkeypatch) -> None:
+    (target,) = discover([{"name": "n3", "postgres": postgres, "member": "offline"}]).nodes
+    cluster = now(N1, N2, N3)
+    monkeypatch.setattr(
+        remove_standby, "read_discovered", lambda *_: replace(cluster, nodes=(*cluster.nodes[:2], target))
+    )
+    result = remove_standby.check([], "n3", witness="w", fenced=sorted(FENCED), accept_split_brain=False)
+    assert (result["kept"], result["lines"][-1]) == (kept, f"n3 leaves the cluster. {kept}")
 
 
 def test_discovered_facts_are_parsed() -> None:
