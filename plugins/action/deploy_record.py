@@ -66,6 +66,14 @@ def _json(value: Any) -> bytes:
     return json.dumps(value, sort_keys=True, default=str).encode()
 
 
+def _shared_settings(variable: str, settings: Any, templated: bool) -> dict[str, Any]:
+    """Return the settings that other files are derived from. If they are not templated, all of them count."""
+    if not templated:
+        return {f"{variable}.all": settings}
+    named = canonical("postgresql_settings", settings).items()
+    return {f"{variable}.{name.lower()}": value for name, value in named if name.lower() in SHARED_SETTINGS}
+
+
 # Now, because Ansible loads an action before it forks. Each host would otherwise read them again, for each task.
 own_digest()
 names()
@@ -76,31 +84,23 @@ class ActionModule(_node.ActionModule):
 
     def call(self, name: str, arguments: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
         """Add the inputs to the arguments."""
-        asked = {key: self._value(variables[key], variables) for key in names() if key in variables}
+        values = {key: self._value(variables[key], variables) for key in names() if key in variables}
+        asked = {key: value for key, (value, _templated) in values.items()}
         asked |= {PREFIX + key: canonical(key, asked[PREFIX + key]) for key in INVENTORY if PREFIX + key in asked}
-        for variable in (name for name in SETTINGS if name in variables):
-            asked |= self._shared_settings(variable, variables)
+        for variable in (name for name in SETTINGS if name in values):
+            asked |= _shared_settings(variable, *values[variable])
         # With the secrets as the key, so that a host cannot guess a password from its hash.
         secret = _json(asked.get("pgha_secrets"))
         inputs = {key: hmac.digest(secret, _json(value), "sha256").hex()[:24] for key, value in asked.items()}
         return super().call(name, {**arguments, "asked": own_digest(), "inputs": inputs}, variables)
 
-    def _shared_settings(self, variable: str, variables: dict[str, Any]) -> dict[str, Any]:
-        """Return the settings that other files are derived from. If they cannot be told here, all of them count."""
-        try:
-            settings = json.loads(json.dumps(self._templar.template(variables[variable])))
-        except (AnsibleError, TypeError):
-            return {f"{variable}.all": references(variables[variable], variables, MAGIC)}
-        named = canonical("postgresql_settings", settings).items()
-        return {f"{variable}.{name.lower()}": value for name, value in named if name.lower() in SHARED_SETTINGS}
-
-    def _value(self, given: Any, variables: dict[str, Any]) -> Any:
-        """Return the templated value of a variable.
+    def _value(self, given: Any, variables: dict[str, Any]) -> tuple[Any, bool]:
+        """Return the value of a variable, and whether it is templated.
 
         One that cannot be templated here, because it needs role variables or another host, is returned untemplated,
         with all variables that it refers to.
         """
         try:
-            return json.loads(json.dumps(self._templar.template(given)))
+            return json.loads(json.dumps(self._templar.template(given))), True
         except (AnsibleError, TypeError):
-            return references(given, variables, MAGIC)
+            return references(given, variables, MAGIC), False
