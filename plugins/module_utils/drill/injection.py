@@ -18,7 +18,7 @@ from typing import Literal
 from ..common.calls import Result, acts
 from ..common.errors import PghaError
 from ..common.runner import output_of, run
-from ..common.system.systemd import show
+from ..common.system.systemd import show, transient
 from ..common.timeouts import hang_seconds
 from ..common.wait import wait_until
 from ..node import config
@@ -37,8 +37,8 @@ def stall_command(pids: list[int], seconds: float) -> list[str]:
     numbers = " ".join(map(str, pids))
     # A process may have exited since it was listed, which makes kill report an error.
     resume = f"--property=ExecStopPost=-/bin/sh -c 'kill -CONT {numbers}'"
-    options = [f"--unit={UNIT}", "--collect", "--wait", "--quiet", "--property=Nice=-15", resume]
-    return ["systemd-run", *options, "/bin/sh", "-c", f"kill -STOP {numbers}; sleep {seconds:g}"]
+    command = ["/bin/sh", "-c", f"kill -STOP {numbers}; sleep {seconds:g}"]
+    return transient(command, f"--unit={UNIT}", "--wait", "--property=Nice=-15", resume)
 
 
 def _stall(node: config.NodeConfig) -> None:
