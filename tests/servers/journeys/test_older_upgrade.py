@@ -12,8 +12,8 @@ from ansible_collections.pgha.cluster.tests.support.operations import releases, 
 pytestmark = pytest.mark.on("vote_from_0_3_0", "vote_from_0_2_0")
 
 
-def test_the_release_deploys_and_takes_a_backup(application, example):
-    upgrades.must_deploy_the_release(application, example)
+def test_the_release_deploys_and_takes_a_backup(cluster, application):
+    upgrades.must_deploy_the_release(cluster, application)
 
 
 def test_other_secrets_and_another_identity_are_refused(cluster, tmp_path):

@@ -12,8 +12,8 @@ RUNNING = "systemctl list-units --plain --no-legend --type=service --state=runni
 pytestmark = pytest.mark.on("pacemaker_from_0_3_0", "pacemaker_from_0_4_0")
 
 
-def test_the_release_deploys(application, example):
-    upgrades.must_deploy_the_release(application, example, "status")
+def test_the_release_deploys(cluster, application):
+    upgrades.must_deploy_the_release(cluster, application, "status")
 
 
 def test_the_upgrade_restarts_nothing_and_leaves_three_services(application, example):

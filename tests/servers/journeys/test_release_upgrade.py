@@ -11,8 +11,8 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 pytestmark = pytest.mark.on("vote_from_0_4_0")
 
 
-def test_the_release_deploys_and_takes_a_backup(application, example):
-    upgrades.must_deploy_the_release(application, example)
+def test_the_release_deploys_and_takes_a_backup(cluster, application):
+    upgrades.must_deploy_the_release(cluster, application)
 
 
 @pytest.mark.parametrize("playbook", ["deploy", "rotate_secrets", "restore"])

@@ -10,11 +10,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.clients.application import create_ledgers
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.operations import releases
+from ansible_collections.pgha.cluster.tests.support.operations import upgrades
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 from ansible_collections.pgha.cluster.tests.support.operations.shape import breaks, shape_of
 from ansible_collections.pgha.cluster.tests.support.servers import health
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -55,22 +53,14 @@ def old_agent(server: Server) -> Iterator[None]:
 def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_log: FaultLog) -> None:
     for server in cluster.servers():
         assert server.ssh("test -e /etc/pgha").rc == 1, f"{server.name} already has a cluster; use a new lab"
-    tree, inventory, variables = cluster.example.tree, cluster.inventory, cluster.playbooks.variables
-    cluster.playbooks = releases.playbooks_of(tree, inventory, variables)
-    # At this verbosity Ansible prints the file of each task.
-    first = cluster.playbooks.must("deploy", "-vv").output
-    # Ansible masks each no_log value of that release everywhere, even a digit in the temporary directory.
-    assert re.search(r"task path: \S*/release[^/]*/\.collections/", first)
-    assert f"task path: {PROJECT}/" not in first
-    cluster.wait_healthy()
-    create_ledgers(cluster)
-    before, promised = cluster.instances(), shape_of(reports(cluster))
+    upgrades.must_deploy_the_release(cluster)
+    with upgrades.on_the_release(cluster):
+        before, promised = cluster.instances(), shape_of(reports(cluster))
     assert all(started for role, started in before.values() if role == "primary"), before
     with_agents = cluster.servers() if isinstance(cluster.stack, Agents) else []
     for server in with_agents:
         server.must(f"tar -cPf /root/old-agent.tar {AGENT_FILES} {OLD_AGENT_CODE}")
 
-    cluster.playbooks = Playbooks(inventory, variables)
     # Checked at the end of a run: no acknowledged commit lost, never two writable primaries, earlier rows still there.
     with fault_log.run(cluster, "upgrade") as run:
         run.writes_return(30)

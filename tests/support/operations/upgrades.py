@@ -3,25 +3,46 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps of the journeys that start from a release."""
 
+import contextlib
+import re
+from collections.abc import Iterator
 from pathlib import Path
 
-from ..clients.application import Application, must_deploy_and_start
+from ..clients.application import Application, create_ledgers, must_deploy_and_start
 from ..fakes.installed import new_secrets, secrets_file
 from ..servers.cluster import Cluster
 from ..servers.examples import Example
 from . import releases, steps
+from .playbooks import PROJECT
 from .shape import breaks, shape_of
 
 
-def must_deploy_the_release(application: Application, example: Example, then: str = "backup") -> None:
-    """Deploy with the release's playbooks, and run another of them."""
-    cluster = application.cluster
+@contextlib.contextmanager
+def on_the_release(cluster: Cluster) -> Iterator[None]:
+    """Make the cluster run the playbooks of the release that its example is from."""
     current = cluster.playbooks
-    cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, current.variables)
-    must_deploy_and_start(application)
-    # At this verbosity Ansible prints the file of each task.
-    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must(then, "-vv").output
-    cluster.playbooks = current
+    cluster.playbooks = releases.playbooks_of(cluster.example.tree, cluster.inventory, current.variables)
+    try:
+        yield
+    finally:
+        cluster.playbooks = current
+
+
+def must_deploy_the_release(cluster: Cluster, application: Application | None = None, then: str = "backup") -> None:
+    """Deploy with the release's playbooks, and prepare the ledgers; or start an application, and run ``then``."""
+    with on_the_release(cluster):
+        # At this verbosity Ansible prints the file of each task.
+        if application:
+            must_deploy_and_start(application)
+            output = cluster.playbooks.must(then, "-vv").output
+            assert f"task path: {cluster.example.tree}/.collections/" in output
+        else:
+            output = cluster.playbooks.must("deploy", "-vv").output
+            # Ansible masks each no_log value of release 0.1.0 everywhere, even a digit in the temporary directory.
+            assert re.search(r"task path: \S*/release[^/]*/\.collections/", output)
+            cluster.wait_healthy()
+            create_ledgers(cluster)
+        assert f"task path: {PROJECT}/" not in output
 
 
 def must_upgrade(application: Application, example: Example) -> None:
