@@ -14,7 +14,7 @@
 
     - name: Read the deployed rules and proxies
       pgha.cluster._node:
-        call: proxy.deployed.read
+        call: proxy.installed.read_deployed
         with:
           hba_file: "{{ postgresql_config_directory ~ '/pg_hba.conf' if inventory_hostname in pgha_topology.database else omit }}"
       register: __pgha_deployed_access
@@ -41,7 +41,7 @@
   block:
     - name: Read the pool mode of PgBouncer
       pgha.cluster._node:
-        call: proxy.deployed.read
+        call: proxy.installed.read_deployed
       register: __pgha_pooler
 
     - name: Refuse a pool mode that was only inherited

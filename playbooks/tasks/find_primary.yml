@@ -9,7 +9,7 @@
 
 - name: Ask PostgreSQL for its role
   pgha.cluster._node:
-    call: postgres.calls.read
+    call: postgres.info.read
     with:
       instance: "{{ __postgresql_instance }}"
   register: __pgha_postgres

@@ -26,7 +26,7 @@ from ..module_utils.common.text import spellings
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.fencing.device import devices_of
 from ..module_utils.fencing.race import fence_delay
-from ..module_utils.inventory import readers
+from ..module_utils.inventory import readers, site
 from ..module_utils.inventory import variables as inventory_variables
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
@@ -38,8 +38,7 @@ from ..module_utils.inventory.postgresql.certificates import alternative_names, 
 from ..module_utils.inventory.proxy import access
 from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
-from ..module_utils.inventory.service.rules import export_primitives
-from ..module_utils.inventory.site import layout as site_layout
+from ..module_utils.inventory.service import export_primitives
 from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of, topology
 from ..module_utils.inventory.variables import canonical, canonical_server
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
@@ -170,14 +169,14 @@ class Resolver:
         """Return where etcd runs; empty without it."""
         return etcd_layout.layout(self["etcd"], self["servers"], lease=self["capabilities"]["lease"])
 
-    def peer(self, method: str = site_layout.PHYSICAL) -> dict[str, Any]:
+    def peer(self, method: str = site.PHYSICAL) -> dict[str, Any]:
         """Return the other site; empty without one."""
-        found = site_layout.layout(self["standby_of"], self["standby_cluster"], method)
+        found = site.layout(self["standby_of"], self["standby_cluster"], method)
         return {**found, "ca": authority(found["ca"], read_text)} if found.get("ca") else found
 
     def move(self) -> dict[str, Any]:
         """Return the other side of a logical move; empty without one."""
-        return self.peer(site_layout.LOGICAL)
+        return self.peer(site.LOGICAL)
 
     def repositories(self) -> dict[str, Mapping[str, Any]]:
         """Return the settings of each backup repository, by its stanza."""
@@ -185,7 +184,7 @@ class Resolver:
 
     def copy_target(self) -> dict[str, Any]:
         """Return the moment at which a new cluster copies another's backup."""
-        return asdict(site_layout.copy_target(self["copy_of"]))
+        return asdict(site.copy_target(self["copy_of"]))
 
     def proxies(self) -> dict[str, Any]:
         """Return which proxies run where."""

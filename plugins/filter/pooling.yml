@@ -11,7 +11,7 @@ DOCUMENTATION:
   positional: settings
   options:
     _input:
-      description: What C(proxy.deployed.read) returns for PgBouncer on each host.
+      description: What C(proxy.installed.read_deployed) returns for PgBouncer on each host.
       type: list
       required: true
     settings:

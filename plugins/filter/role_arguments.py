@@ -12,8 +12,7 @@ from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
 from ..module_utils.fencing.device import devices_of, primitive
 from ..module_utils.inventory.backup.layout import backup_layout
-from ..module_utils.inventory.postgresql.layout_rules import layout_problems
-from ..module_utils.inventory.postgresql.process_limits import limit_lines
+from ..module_utils.inventory.postgresql.instance_rules import layout_problems, limit_lines
 from ..module_utils.model.config import Mode
 from ..module_utils.patroni.settings import dynamic
 from ..module_utils.postgres import session

@@ -6,15 +6,17 @@ from __future__ import annotations
 
 import dataclasses
 import enum
+import functools
 import inspect
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
 from importlib import import_module
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from .errors import PghaError, system_refused
+from .text.redaction import without
 
 Result = dict[str, Any]
 Function = TypeVar("Function", bound=Callable[..., Result])
@@ -101,3 +103,27 @@ def call(name: str, arguments: Mapping[str, Any], context: Mapping[str, Any]) ->
         return {"failed": True, **error.as_result()}
     except OSError as refused:
         return {"failed": True, **system_refused(refused).as_result()}
+
+
+def _masked(value: Any, secret: str) -> Any:
+    if isinstance(value, dict):
+        return {key: _masked(inner, secret) for key, inner in value.items()}
+    if isinstance(value, list | tuple):
+        return [_masked(inner, secret) for inner in value]
+    return without(value, [secret]) if isinstance(value, str) else value
+
+
+def hiding(parameter: str) -> Callable[[Function], Function]:
+    """Mask the value of a keyword argument in the result and in an error: PostgreSQL quotes a statement that fails."""
+
+    def decorate(function: Function) -> Function:
+        @functools.wraps(function)
+        def call(**arguments: Any) -> Any:
+            try:
+                return _masked(function(**arguments), arguments[parameter])
+            except PghaError as error:
+                raise PghaError(**_masked(error.as_result()["error"], arguments[parameter])) from None
+
+        return cast("Function", call)
+
+    return decorate

@@ -7,9 +7,8 @@ from __future__ import annotations
 import contextlib
 import datetime
 
-from ..common.calls import Result, acts
+from ..common.calls import Result, acts, hiding
 from ..common.errors import PghaError
-from ..common.masking import hiding
 from ..node import config
 from ..node.state.service import PostgresProbe
 from ..node.state.snapshot import PRIMARY

@@ -33,8 +33,8 @@ from .postgresql.parsing import NO_RATE, clone_rate
 from .proxy.rules import proxy_problems, proxy_warnings
 from .readers import as_in_inventory
 from .schema import VARIABLES
-from .service.rules import service
-from .site.layout import site_problems
+from .service import service
+from .site import site_problems
 from .topology import PRIORITY
 from .variables import default_of, with_defaults
 

@@ -16,7 +16,7 @@ from ..common.errors import PghaError
 from ..common.verdict import Reason, unsafe
 from ..model.cluster import ClusterState
 from ..model.settings import HOT_STANDBY_LIMITS
-from ..postgres.config.setting_values import integer
+from ..postgres.config.setting_rules import integer
 from ..runtime.records import stored
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..ocf.conf_files import HEADER
 from ..ocf.core.model import Record
 from ..ocf.core.serialization import CHECKSUM, read_record

@@ -15,9 +15,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from ..common.calls import Result, acts, reads
+from ..common.calls import Result, acts, hiding, reads
 from ..common.errors import UNCHANGED, PghaError
-from ..common.masking import hiding
 from ..model.move import ROLE
 from ..postgres.gateway import KEEPALIVE, SUPERUSER
 from ..postgres.instance import Instance

@@ -33,7 +33,7 @@ from ..runtime.inotify import DirectoryWatch
 from ..runtime.journal import configure_logging
 from ..runtime.loop import ErrorLog, Loop, Worker
 from ..runtime.sd_notify import keep_alive
-from . import alerts, failover_slots, promotion_slots, repairs, slot_space
+from . import alerts, repairs, slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .managers.base import Manager, manager_of, shut_down
 from .monitoring import events
@@ -200,9 +200,9 @@ class Observer:
             self._remedies.extend(self._subscriber.protect(None if self._idle else ask, self._seen))
         with self._logged("replication slots"):
             if ask and self._config.failover_slots:
-                failover_slots.maintain(ask, self._seen, self._view.members, self._state_directory)
+                slots.maintain_failover_slots(ask, self._seen, self._view.members, self._state_directory)
             if ask and self._config.patroni:
-                promotion_slots.release(ask, self._seen, self._view.members)
+                slots.release_promotion_slots(ask, self._seen, self._view.members)
         self.ailments.note_poll(probe.row if probe else None)
         if probe and (row := probe.row) and row.recovering:
             self._replay.observe(self._clock(), row.position, row.flushed)
@@ -223,7 +223,7 @@ class Observer:
             yield events.Event(events.Kind.SHUTDOWN_COMPLETED, name, text)
         self._stopping = stopping
         if probe.row and not probe.row.recovering:
-            for text in slot_space.make_room(probe.link, probe.row, self._config):
+            for text in slots.make_room(probe.link, probe.row, self._config):
                 yield events.Event(events.Kind.SLOT_DROPPED, name, text)
 
     def _poll_manager(self) -> float:

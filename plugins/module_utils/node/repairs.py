@@ -9,8 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ..common.settings_file import read_settings
-from ..common.system.identity import acting_as
-from ..common.system.users import OWNER
+from ..common.system.users import OWNER, acting_as
 from ..postgres import conninfo
 from ..postgres.config import auto_conf, conf_lines
 from ..postgres.local import upstream

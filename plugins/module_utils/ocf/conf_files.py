@@ -12,7 +12,7 @@ import re
 from pathlib import Path
 
 from ..common.files import write_atomically
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..model.replication import slot_name
 from ..postgres.config import auto_conf
 from ..postgres.instance import Instance

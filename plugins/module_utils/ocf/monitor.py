@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, as_user
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..common.unknown import Unknown
 from ..postgres import pgdata
 from ..postgres.instance import Instance

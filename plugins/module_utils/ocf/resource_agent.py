@@ -18,8 +18,8 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from ..common.system.identity import acting_as
 from ..common.system.proc import text_of
+from ..common.system.users import acting_as
 from ..migrations.ocf_files import keeps_upstream
 from ..postgres.instance import Instance
 from ..postgres.local.ping import forks

@@ -11,7 +11,7 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import StoredObjects
 from ..model.settings import Origin, origins_limit
-from ..postgres.config.setting_values import integer, word
+from ..postgres.config.setting_rules import integer, word
 
 
 def refuse_without_logical(first: NodeState) -> None:

@@ -16,9 +16,8 @@ from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..model.replication import SLOT_PREFIX
 from ..postgres.instance import Instance
-from ..upgrade.facts import NodeFacts
 from ..upgrade.places import Upgrade
-from ..upgrade.steps import PASSIVE, PRIMARY, STANDBY, SWITCHED, Node
+from ..upgrade.steps import PASSIVE, PRIMARY, STANDBY, SWITCHED, Node, NodeFacts
 
 Nodes = Mapping[str, NodeFacts]
 OLDEST_TARGET = 16

@@ -17,7 +17,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import edit, write_atomically
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..runtime import site_state
 from . import pgdata
 from .config import auto_conf

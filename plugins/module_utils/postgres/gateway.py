@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from . import parse
 from .model import History, Lsn, Position
 from .rebuild.plan import Source

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads which proxies a host has installed and configured."""
+"""Reads which proxies and which access rules a host already has."""
 
 from __future__ import annotations
 
@@ -9,11 +9,13 @@ import re
 from pathlib import Path
 from typing import Any
 
+from ..common.calls import Result, reads
 from ..common.errors import ParseError
-from ..common.runner import Runner
+from ..common.runner import Runner, run
 
 PROGRAMS, CONFIGURATION = Path("/usr/sbin"), Path("/etc")
 FILES = {"haproxy": "haproxy.cfg", "pgbouncer": "pgbouncer.ini", "pgpool": "pgpool.conf"}
+COLUMNS = ("type", "database", "user", "address", "method", "options")
 
 
 def _version(runner: Runner, program: Path) -> list[int]:
@@ -37,3 +39,16 @@ def read(runner: Runner, programs: Path = PROGRAMS, configuration: Path = CONFIG
     mode = re.search(r"(?m)^pool_mode *= *(\w+)", text)
     found["pgbouncer"]["pool_mode"] = mode[1].lower() if mode else ""
     return found
+
+
+def host_entries_in(text: str) -> list[dict[str, str]]:
+    """Read the TCP entries of a file that this collection has written, without their options, which may be secret."""
+    lines = (re.findall(r'(?:"[^"]*"|[^\s"])+', line) for line in text.splitlines() if line.startswith("host"))
+    return [dict(zip(COLUMNS, [*fields[:5], ""], strict=True)) for fields in lines if len(fields) >= 5]
+
+
+@reads
+def read_deployed(*, hba_file: Path | None = None) -> Result:
+    """Return the ``proxies``, and as ``hba`` the TCP entries of a pg_hba.conf without their options."""
+    text = hba_file.read_text(encoding="utf-8", errors="replace") if hba_file and hba_file.is_file() else ""
+    return {"proxies": read(run), "hba": host_entries_in(text)}

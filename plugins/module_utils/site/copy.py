@@ -14,8 +14,7 @@ from typing import Any
 from ..backup.config import is_configured
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.system.identity import acting_as
-from ..common.system.users import as_owner
+from ..common.system.users import acting_as, as_owner
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from ..postgres import gateway, pgdata

@@ -22,8 +22,8 @@ from pathlib import Path
 from typing import Any
 
 from ..common.files import sync
-from ..common.system.identity import acting_as
 from ..common.system.proc import send_signal, text_of
+from ..common.system.users import acting_as
 from ..common.wait import wait_until
 from ..postgres.conninfo import connection_string
 from ..postgres.session import options, pinned

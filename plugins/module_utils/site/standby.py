@@ -19,7 +19,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, output_of, run
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..common.text.sql import quoted
 from ..common.wait import wait_until
 from ..model.replication import slot_name

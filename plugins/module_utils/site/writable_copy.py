@@ -18,7 +18,7 @@ from ..backup.isolation import isolate
 from ..common.errors import PghaError
 from ..common.files import sync
 from ..common.runner import run
-from ..common.system.identity import acting_as
+from ..common.system.users import acting_as
 from ..common.wait import wait_until
 from ..node.managers.base import STOP_SECONDS, shut_down
 from ..postgres import gateway, pgdata

@@ -17,8 +17,7 @@ from ..model.findings import Finding
 from ..model.settings import HOT_STANDBY_LIMITS, Assignment, Origin
 from ..postgres.config import inherited
 from ..postgres.config.auto_conf import CONNECTION
-from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
-from ..postgres.config.setting_values import integer, word
+from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, integer, one_of, within, word
 from . import backups
 
 NOT_DURABLE = {

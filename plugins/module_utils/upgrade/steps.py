@@ -11,7 +11,8 @@ from __future__ import annotations
 import contextlib
 import json
 import shutil
-from dataclasses import asdict, dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -161,3 +162,41 @@ class Node:
             return []
         as_owner(switch.clear_live_directories, self.upgrade)
         return [f"The old data is no longer usable, and keeps dropped tables on disk. Delete {self.upgrade.retired}"]
+
+
+@dataclass(frozen=True)
+class NodeFacts:
+    """One node.
+
+    :ivar role: ``primary``, ``standby`` or ``stopped``.
+    :ivar places: those of the running server.
+    :ivar journal: that of an interrupted upgrade.
+    :ivar backups: ``pgha_backup`` is set up.
+    :ivar slots: the type of each replication slot. Only a primary reports this and what follows.
+    """
+
+    new: Instance
+    role: str
+    places: Instance | None = None
+    journal: Node | None = None
+    agent: bool = False
+    paused: bool = False
+    redundant: bool = False
+    backups: bool = False
+    slots: Mapping[str, str] = field(default_factory=dict)
+    streaming: Sequence[str] = ()
+    extensions: Sequence[str] = ()
+    subscriptions: Sequence[str] = ()
+    relations: int = 0
+    large_objects: int = 0
+    repairs: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, data: Mapping[str, Any]) -> NodeFacts:
+        """Read the result of ``node.major_upgrade.inspect``."""
+        typed: dict[str, Any] = {
+            "new": instance_of(data["new"]),
+            "places": instance_of(data["places"]) if data.get("places") else None,
+            "journal": Node.of(data["journal"]) if data.get("journal") else None,
+        }
+        return cls(**{**data, **typed})

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check which members have data
   pgha.cluster._node:
-    call: etcd.steps.inspect
+    call: etcd.member.inspect
     with:
       member: "{{ __etcd_member }}"
   register: __etcd_inspected
 
 - name: Run those members, and restart them one at a time
   pgha.cluster._node:
-    call: etcd.steps.start
+    call: etcd.member.start
     with:
       member: "{{ __etcd_member }}"
       found: "{{ __etcd_found }}"
@@ -19,7 +19,7 @@
 
 - name: Form the cluster, or replace a lost member
   pgha.cluster._node:
-    call: etcd.steps.join
+    call: etcd.member.join
     with:
       member: "{{ __etcd_member }}"
       found: "{{ __etcd_found }}"
@@ -27,6 +27,6 @@
 
 - name: Wait until the member has a quorum
   pgha.cluster._node:
-    call: etcd.steps.wait
+    call: etcd.member.wait
     with:
       member: "{{ __etcd_member }}"

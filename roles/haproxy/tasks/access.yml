@@ -3,7 +3,7 @@
 # Applies who may connect, to an HAProxy that is deployed. That is part of its only configuration file.
 - name: Look for HAProxy
   pgha.cluster._node:
-    call: proxy.deployed.read
+    call: proxy.installed.read_deployed
   register: __haproxy_deployed
 
 - name: Apply who may connect to HAProxy

@@ -3,7 +3,7 @@
 # Applies only who may connect, to a PgBouncer that is deployed.
 - name: Look for PgBouncer
   pgha.cluster._node:
-    call: proxy.deployed.read
+    call: proxy.installed.read_deployed
   register: __pgbouncer_deployed
 
 - name: Apply who may connect to PgBouncer

@@ -20,7 +20,7 @@
   block:
     - name: Read the version and the pool mode of PgBouncer
       pgha.cluster._node:
-        call: proxy.deployed.read
+        call: proxy.installed.read_deployed
       register: __pgbouncer_found
 
     - name: Warn about prepared statements

@@ -3,7 +3,7 @@
 # Applies only who may connect, to a Pgpool-II that is deployed.
 - name: Look for Pgpool-II
   pgha.cluster._node:
-    call: proxy.deployed.read
+    call: proxy.installed.read_deployed
   register: __pgpool_deployed
 
 - name: Apply who may connect to Pgpool-II

@@ -20,7 +20,7 @@
   block:
     - name: Read the version of Pgpool-II
       pgha.cluster._node:
-        call: proxy.deployed.read
+        call: proxy.installed.read_deployed
       register: __pgpool_found
 
     # pcp.conf is empty, so no user can detach or promote a node.

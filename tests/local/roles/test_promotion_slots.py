@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.node import promotion_slots
+from ansible_collections.pgha.cluster.plugins.module_utils.node.slots import release_promotion_slots
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import PRIMARY, STANDBY, ServiceView
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres
@@ -44,7 +44,7 @@ def test_a_patroni_member_holds_the_wal_until_each_node_streams(pair, tmp_path: 
     new.must("/bin/sh", "too-many")
     assert not new.sql(SLOTS), "Patroni could not create its own"
     new.must("/bin/sh", "fitting")
-    promotion_slots.release(new.sql, ServiceView(STANDBY, streaming=True), nodes)
+    release_promotion_slots(new.sql, ServiceView(STANDBY, streaming=True), nodes)
     assert not new.sql(SLOTS), "a standby that streams needs none"
 
     with busy.load(old):
@@ -54,5 +54,5 @@ def test_a_patroni_member_holds_the_wal_until_each_node_streams(pair, tmp_path: 
     busy.promote(new)
     assert_retains_the_divergence_point(new)
     replicas = [{"name": "n1", "state": "catchup"}, {"name": "n3", "state": "streaming"}]
-    promotion_slots.release(new.sql, ServiceView(PRIMARY, replicas=replicas), nodes)
+    release_promotion_slots(new.sql, ServiceView(PRIMARY, replicas=replicas), nodes)
     assert new.sql(SLOTS) == "pgha_n1"

@@ -14,8 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.disk import Disk
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Disk, Gateway
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
 from ansible_collections.pgha.cluster.tests.support.servers import lab
 

@@ -35,9 +35,8 @@ from typing import Any
 from ...common.errors import PghaError, one_line
 from ...common.runner import Runner, run
 from ...common.settings_file import read_settings
-from ...common.system.identity import acting_as
 from ...common.system.systemd import transient
-from ...common.system.users import OWNER, become
+from ...common.system.users import OWNER, acting_as, become
 from ...common.unknown import Unknown
 from ...common.wait import wait_until
 from ...fencing import gateway as fencing

@@ -17,7 +17,7 @@ from ...common.text.sizes import size_in_bytes
 from ...model.inventory import PORTS, Inventory, Problem, is_number_in, mapping
 from ..network.ports import TAKEN
 from ..schema import VARIABLES
-from . import calendar_events
+from . import readers
 from .readers import AUTO, NEVER, repositories
 
 OWNED_SETTINGS = ("archive_mode", "archive_command", "archive_library")
@@ -95,7 +95,7 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if backup["archive_queue_max"] != AUTO and (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:
         yield "archive_queue_max", f"{backup['archive_queue_max']!r} is neither auto nor a size of 64MB or more"
     for key in ("full", "incremental", "verify"):
-        if backup[key] != NEVER and not calendar_events.is_valid(str(backup[key])):
+        if backup[key] != NEVER and not readers.is_calendar_event(str(backup[key])):
             yield key, f"{backup[key]!r} is neither never nor a systemd calendar event in quotes, such as 'Sun 01:00'"
 
 

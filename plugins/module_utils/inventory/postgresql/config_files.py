@@ -20,7 +20,7 @@ from ...postgres.config.hba_file import entries, ident_lines, shadowed
 from ..schema import VARIABLES
 from ..variables import canonical
 from .certificates import alternative_names
-from .process_limits import limit_lines
+from .instance_rules import limit_lines
 
 
 def _hooks(written: Any) -> None:

@@ -16,8 +16,7 @@ from ...common.errors import PghaError, one_line
 from ...common.runner import Runner, as_user
 from ...common.runner import run as run_command
 from ...common.system import hardware
-from ...common.system.identity import acting_as
-from ...common.system.users import OWNER
+from ...common.system.users import OWNER, acting_as
 from ...model.advice import RECHECK
 from ...model.rehearsal import PROMOTION, RESTART, Obstacle
 from ...model.settings import HOT_STANDBY_LIMITS

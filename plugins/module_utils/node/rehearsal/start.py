@@ -16,15 +16,13 @@ from pathlib import Path
 
 from ...common.runner import Runner, as_user
 from ...common.system import hardware
-from ...common.system.identity import acting_as
-from ...common.system.users import OWNER
+from ...common.system.users import OWNER, acting_as
 from ...common.text.redaction import redacted
 from ...model.rehearsal import PROMOTION, RESTART, Obstacle
 from ...postgres import pgdata
 from ...postgres.config import auto_conf
 from ...postgres.config.conf_lines import Line, in_effect
-from ...postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
-from ...postgres.config.setting_values import word
+from ...postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, word
 from ..config import NodeConfig
 
 SCRATCH = "/run"

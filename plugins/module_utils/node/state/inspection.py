@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import run
-from ...common.system.identity import acting_as
+from ...common.system.users import acting_as
 from ...model.codes import Code
 from ...model.vitals import Vitals
 from ...postgres import server_log

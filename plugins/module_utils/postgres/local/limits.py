@@ -13,11 +13,11 @@ from collections.abc import Mapping
 
 from ...common.errors import PghaError
 from ...common.runner import Runner, as_user
-from ...common.system.identity import acting_as
+from ...common.system.users import acting_as
 from ...model.settings import HOT_STANDBY_LIMITS
 from .. import pgdata
 from ..config import conf_lines
-from ..config.setting_values import integer
+from ..config.setting_rules import integer
 from ..instance import Instance
 
 

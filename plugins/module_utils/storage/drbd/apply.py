@@ -12,9 +12,8 @@ from ...pacemaker.cib import read
 from ...pacemaker.gateway import Gateway as Pacemaker
 from ...pacemaker.parse import parse_attributes
 from .change import ResourceState, reached, steps
-from .disk import Disk
 from .forced_promotion import promotion_change
-from .gateway import Gateway
+from .gateway import Disk, Gateway
 from .model import Disk as DiskState
 from .model import Resource
 

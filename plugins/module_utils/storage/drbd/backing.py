@@ -12,8 +12,7 @@ from ...common.errors import PghaError
 from ...common.runner import run
 from .. import block
 from ..device import Action, Decision, preparation
-from .disk import METADATA, Disk
-from .gateway import Gateway
+from .gateway import METADATA, Disk, Gateway
 from .model import Generations
 from .plan import BackingDevice, first_sync, fit
 

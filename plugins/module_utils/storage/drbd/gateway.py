@@ -9,6 +9,7 @@ backs ours up; without a terminal, its confirmation prompt counts as declined.
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -17,6 +18,10 @@ from shutil import which
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
 from ...common.wait import poll_until
+from ..block import Block
+from ..device import Device
+from ..shared_disk.model import label_of
+from ..shared_disk.parse import HEAD, head
 from . import parse
 from .model import Generations, Resource, Verified
 
@@ -25,6 +30,8 @@ PEER_TIMEOUT_SECONDS = 600.0
 # The device has no connection configured, so there is nothing to disconnect.
 _NO_CONNECTION = "(162)"
 _NOT_CONFIGURED = ("(158)", "(127)", "No such resource", "unknown resource")
+METADATA = "drbd"
+"""The signature type that ``wipefs`` reports for DRBD metadata."""
 
 
 class Gateway:
@@ -234,3 +241,53 @@ class Gateway:
                 said=output,
                 next_step=next_step or "see `cat /proc/drbd` and `journalctl --dmesg --grep=drbd`",
             )
+
+
+class Disk(Block):
+    """A backing device.
+
+    :ivar cluster: the name of a new cluster; empty for an existing one, which keeps whatever is on the device.
+    """
+
+    def __init__(self, run: Runner, path: str, cluster: str = "") -> None:
+        super().__init__(run, path)
+        self.cluster = cluster
+
+    @property
+    def label(self) -> str:
+        """The file system label by which the new cluster recognizes its disk."""
+        return label_of(self.cluster) if self.cluster else ""
+
+    def probe(self, gateway: Gateway) -> Device:
+        """Collect everything that decides whether metadata may be written."""
+        place = Path(self.path)
+        if not place.exists():
+            return Device(self.path, exists=False)
+        if not self.is_block():
+            return Device(self.path, exists=True)
+        other, signatures = self._other(gateway), self.signatures()
+        if gateway.name in gateway.resources():
+            own = gateway.generations() is not None and self._same(gateway.disk_of(gateway.name))
+        else:
+            # The resource file is not installed yet, so the metadata's owner is unknown. It is checked again later.
+            own = METADATA in signatures
+        if own and self._foreign(signatures):
+            # One signature for both: the replicated data is kept or overwritten together with DRBD's metadata.
+            own, signatures = False, (METADATA,)
+        return self.examine(signatures, own=own, taken_by=f"the DRBD resource {other}" if other else "")
+
+    def _foreign(self, signatures: tuple[str, ...]) -> bool:
+        """Return whether a new cluster finds data that is not its own. DRBD 8.4 metadata names no cluster."""
+        if not self.cluster:
+            return False
+        found = head(self.read_direct(0, HEAD))
+        if found is not None:
+            return found.filesystem.label != self.label
+        return any(one != METADATA for one in signatures)
+
+    def _same(self, other: str) -> bool:
+        return os.path.realpath(other) == os.path.realpath(self.path)
+
+    def _other(self, gateway: Gateway) -> str:
+        others = (one for one in gateway.resources() if one != gateway.name)
+        return next((one for one in others if self._same(gateway.disk_of(one))), "")

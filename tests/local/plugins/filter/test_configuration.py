@@ -6,7 +6,7 @@
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter import configuration
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network import ports
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import layout_rules
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import instance_rules
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
@@ -99,6 +99,6 @@ def test_the_repository_host_opens_only_the_port_of_pgbackrest():
     ],
 )
 def test_the_layout_of_an_instance(data, wal, role, problem):
-    assert [text.split()[0] for text in layout_rules.layout_problems("17", data, wal, [role])] == [problem] * bool(
+    assert [text.split()[0] for text in instance_rules.layout_problems("17", data, wal, [role])] == [problem] * bool(
         problem
     )

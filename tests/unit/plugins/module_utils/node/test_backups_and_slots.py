@@ -5,8 +5,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli, failover_slots
+from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli
 from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import backup_watch, metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.slots import maintain_failover_slots
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import (
     ManagerView,
     ServiceView,
@@ -73,7 +74,7 @@ def test_logical_clients_wait_for_every_standby_that_could_take_over(tmp_path, n
         return [(names, "pgha_old")]
 
     service = ServiceView("primary", replicas=[{"name": one, "state": "streaming"} for one in streaming])
-    failover_slots.maintain(ask, service, ["n1", "n2", "n3"], tmp_path)
+    maintain_failover_slots(ask, service, ["n1", "n2", "n3"], tmp_path)
     assert [one.read_text() for one in tmp_path.iterdir()] == [f"synchronized_standby_slots = '{slots}'\n"] * (
         slots is not None
     )

@@ -8,7 +8,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import check_access
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import Entry
-from ansible_collections.pgha.cluster.plugins.module_utils.proxy.deployed import host_entries_in
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy.installed import host_entries_in
 
 NETWORKS = ["10.0.0.0/16"]
 LAYOUT = {

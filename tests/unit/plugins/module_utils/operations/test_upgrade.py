@@ -4,7 +4,7 @@
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.upgrade import plan
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.facts import NodeFacts
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.steps import NodeFacts
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 

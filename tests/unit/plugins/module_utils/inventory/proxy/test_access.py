@@ -10,7 +10,7 @@ import random
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import Entry
-from ansible_collections.pgha.cluster.plugins.module_utils.proxy.deployed import host_entries_in
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy.installed import host_entries_in
 
 PROXY, NETWORKS, SCRAM = "10.0.0.9", ["10.0.0.0/24", "10.0.1.0/24"], "scram-sha-256"
 LAYOUT = {**dict.fromkeys(proxy_access.TITLES, True), "hosts": {"p1": PROXY}, "addresses": [PROXY], "nodes": {}}

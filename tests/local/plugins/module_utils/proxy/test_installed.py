@@ -3,12 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a host already has."""
 
-from ansible_collections.pgha.cluster.plugins.module_utils.proxy import deployed
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy import installed
 
 
 def test_the_entries_come_without_their_passwords(tmp_path):
     path = tmp_path / "pg_hba.conf"
-    assert deployed.read(hba_file=path)["hba"] == []
+    assert installed.read_deployed(hba_file=path)["hba"] == []
     path.write_text('local all all peer\nhostssl "my db",b all 10.0.0.0/8 ldap ldapbindpasswd="hush"\n')
-    (entry,) = deployed.read(hba_file=path)["hba"]
+    (entry,) = installed.read_deployed(hba_file=path)["hba"]
     assert list(entry.values()) == ["hostssl", '"my db",b', "all", "10.0.0.0/8", "ldap", ""]

@@ -24,7 +24,7 @@ def step(tmp_path, name, tokens=("", "", ""), **changes):
     member = {"name": "v1", "members": MEMBERS, "port": "2479", "peer_port": 2480, "unit": "u", "tls": "", **changes}
     member |= {"directory": str(tmp_path), "bootstrap": str(tmp_path / "bootstrap")}
     others = {} if name == "inspect" else {"found": found(*tokens)}
-    return run_call(f"etcd.steps.{name}", {"member": member, **others}, check_mode=True)
+    return run_call(f"etcd.member.{name}", {"member": member, **others}, check_mode=True)
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import service
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service import service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems, summary
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_stack_rules import on_disk
 from hypothesis import given

@@ -2,7 +2,7 @@
 """The exports of an NFS server, from the inventory's spelling to the resources."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import export_primitives, service
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service import export_primitives, service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
 GOOD = {"path": "/srv/nfs/data", "clients": ["10.0.0.0/24"]}

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.system.identity import acting_as
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import acting_as
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")

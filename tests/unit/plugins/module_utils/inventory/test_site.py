@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import readers
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site.layout import layout, site_problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.site import layout, site_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named

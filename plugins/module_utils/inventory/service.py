@@ -14,10 +14,10 @@ import uuid
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...common.text.ip import network
-from ...model.inventory import Problem
-from ...stacks.registry import stack_named
-from ..readers import NFS_UNIT, PLAIN_PATH
+from ..common.text.ip import network
+from ..model.inventory import Problem
+from ..stacks.registry import stack_named
+from .readers import NFS_UNIT, PLAIN_PATH
 
 KEYS = ("unit", "packages", "directory")
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@-]*")

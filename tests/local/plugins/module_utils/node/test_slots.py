@@ -6,7 +6,7 @@
 import contextlib
 import shutil
 
-from ansible_collections.pgha.cluster.plugins.module_utils.node import slot_space
+from ansible_collections.pgha.cluster.plugins.module_utils.node import slots
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.service import PostgresProbe
 from ansible_collections.pgha.cluster.tests.support.local.disks import small_disk
@@ -26,7 +26,7 @@ def test_our_slot_gives_way_before_the_disk_is_full_and_the_users_does_not():
 
                 def dropped():
                     server.sql("SELECT lo_create(0)", "SELECT pg_switch_wal()")
-                    return list(slot_space.make_room(probe.link, probe.link.poll(), config))
+                    return list(slots.make_room(probe.link, probe.link.poll(), config))
 
                 assert not dropped()
                 assert "dropped the slot pgha_n2" in wait_until(dropped, 120, "it gives way")[0]

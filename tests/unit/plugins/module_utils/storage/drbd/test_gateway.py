@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.block import MAX_BLANK_CHECK_BYTES
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.disk import Disk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Disk
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import MIB, FileDisk
 
 

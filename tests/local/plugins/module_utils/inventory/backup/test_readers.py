@@ -7,7 +7,7 @@ import shutil
 import subprocess
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import calendar_events
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import readers
 
 UNDERSTOOD = {
     "Sun..Fri 01:00": "Sun,Mon,Tue,Wed,Thu,Fri 01:00",
@@ -33,11 +33,11 @@ INVALID = (
 
 
 def test_other_spellings_are_understood():
-    assert {written: calendar_events.canonical(written) for written in UNDERSTOOD} == UNDERSTOOD
+    assert {written: readers.canonical_event(written) for written in UNDERSTOOD} == UNDERSTOOD
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="NOT RUN: needs the package systemd")
 @pytest.mark.parametrize("text", [*UNDERSTOOD.values(), *VALID, *INVALID])
 def test_an_event_is_valid_exactly_if_systemd_reads_it(text):
     done = subprocess.run(["systemd-analyze", "calendar", text], capture_output=True, check=False)
-    assert calendar_events.is_valid(text) == (done.returncode == 0) == (text not in INVALID)
+    assert readers.is_calendar_event(text) == (done.returncode == 0) == (text not in INVALID)

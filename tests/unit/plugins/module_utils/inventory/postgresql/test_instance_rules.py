@@ -8,7 +8,7 @@ import resource
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.process_limits import limit_lines
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.instance_rules import limit_lines
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import process_limits
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import ident_lines
 

@@ -6,7 +6,7 @@
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.setting_values import integer, word
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.setting_rules import integer, word
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 
 

@@ -9,17 +9,17 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...backup.target import LATEST, Target
-from ...common.errors import PghaError
-from ...common.text import spellings
-from ...common.text.ip import address, comparable, network
-from ...model.backups import SECOND
-from ...model.inventory import Inventory, Problem, addresses_of, is_number_in
-from ...model.move import ROLE
-from ...model.site import site_slot
-from ...site.config import CLUSTER, POSTGRESQL, REPOSITORY
-from ...stacks.base import Stack
-from ..backup.restore_target import restore_target
+from ..backup.target import LATEST, Target
+from ..common.errors import PghaError
+from ..common.text import spellings
+from ..common.text.ip import address, comparable, network
+from ..model.backups import SECOND
+from ..model.inventory import Inventory, Problem, addresses_of, is_number_in
+from ..model.move import ROLE
+from ..model.site import site_slot
+from ..site.config import CLUSTER, POSTGRESQL, REPOSITORY
+from ..stacks.base import Stack
+from .backup.restore_target import restore_target
 
 VARIABLES = ("standby_of", "standby_cluster")
 KEYS = {

@@ -2,8 +2,8 @@
 """A secret argument appears neither in a result nor in an error."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.calls import hiding
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.masking import hiding
 
 
 @hiding("password")
