@@ -115,7 +115,9 @@
       # In check mode before the first deploy, there is no cluster to compare with.
       when:
         - "'nodes' in __pgha_due"
-        - not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.cluster_running
+        - not ansible_check_mode or (__pgha_crm.report.running if 'report' in __pgha_crm else __pgha_crm.cluster_running)
+      vars:
+        __pgha_crm: "{{ hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].crm }}"
 
     - name: Follow the source
       ansible.builtin.include_role:

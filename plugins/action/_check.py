@@ -18,7 +18,7 @@ from ..module_utils.common import calls
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory.topology import discovered_of, observed_of
 from ..module_utils.operations.reasons import refuse_operation
-from ..module_utils.stacks.registry import read_discovered
+from ..module_utils.stacks.registry import read_cluster
 from ..plugin_utils.controller_checks import refuse_invalid_options
 
 PROVIDED = ("servers", "observed", "found", "hba_bypasses", "hostvars")
@@ -66,7 +66,7 @@ def _refuse_standby_cluster(function: Callable[..., Any], arguments: Mapping[str
     servers = arguments.get("servers") or ()
     has_peer = any((server.get("vitals") or {}).get("site") for server in servers)
     if has_peer and not hasattr(function, "knows_standby_clusters"):
-        refuse_operation(read_discovered(servers), str(arguments.get("target") or ""))
+        refuse_operation(read_cluster(servers), str(arguments.get("target") or ""))
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

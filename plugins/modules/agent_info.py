@@ -130,23 +130,16 @@ configured_resources:
 """
 
 
-from typing import Any
-
 from ..module_utils.agent.control import gateway
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.stacks.crm_keys import crm_keys
 
 
-def work(name: str) -> dict[str, Any]:
-    """Return the documented keys."""
-    return {key: value for key, value in crm_keys(gateway.look(run, name)).items() if key != "report"}
-
-
 def main() -> None:
     """Entry point."""
     arguments = {"name": {"type": "str", "required": True}}
-    run_module(arguments, lambda module: work(module.params["name"]))
+    run_module(arguments, lambda module: crm_keys(gateway.look(run, module.params["name"])))
 
 
 if __name__ == "__main__":

@@ -14,13 +14,15 @@ from ..common.errors import UNCHANGED, PghaError
 from ..common.runner import run
 from ..model.cluster import ClusterState
 from ..model.config import ClusterConfig, Mode
+from ..model.report import ManagerReport
 from ..node import config
 from ..node.managers.base import manager_of
 from ..operations.reasons import refuse_operation
 from ..operations.switchover import Plan, plan_switchover, refuse_unknown_codes
 from ..postgres.pooler import Poolers
+from ..stacks.crm_keys import crm_keys
 from ..stacks.gather import gather
-from ..stacks.registry import stack_named
+from ..stacks.registry import collect, read_cluster
 from . import operations
 from .channel import WORK_SECONDS, Channel, Settings
 from .tasks import Order
@@ -30,13 +32,16 @@ def facts(settings: Settings) -> dict[str, Any]:
     """Return this node's facts without the configured values, which may hold a password: they travel unencrypted."""
     found = gather(settings.facts, run)
     found["postgres"].pop("configured", None)
+    # A pgha of release 0.4.0 reads Pacemaker's keys on every stack, and would take the cluster manager for stopped.
+    if report := found["crm"].get("report"):
+        found["crm"] |= crm_keys(ManagerReport.of(report))
     return found
 
 
 def cluster_of(settings: Settings, answers: Mapping[str, dict[str, Any]]) -> ClusterState:
     """Return the state that the playbooks would make of these facts."""
-    stack = stack_named(settings.expected["stack"])
-    return stack.read_discovered(stack.discovered(answers), ClusterConfig(mode=Mode(settings.expected["mode"])))
+    servers = collect(settings.expected["stack"], answers)
+    return read_cluster(servers, ClusterConfig(mode=Mode(settings.expected["mode"])))
 
 
 def _poolers(settings: Settings, *, pause: bool) -> list[dict[str, Any]]:

@@ -13,7 +13,8 @@ from ..model.cluster import ClusterState, Evidence, NodeState
 from ..model.findings import actions
 from ..model.manager import Commits, Lockout
 from ..node.state.verdict import COMMAND
-from ..stacks.registry import read_observed, stack_named
+from ..stacks.manager_report import read_report
+from ..stacks.registry import collect, config_of, read_cluster
 from ..status.report import assess
 from .channel import Settings
 
@@ -60,15 +61,16 @@ def explain(settings: Settings, facts: Mapping[str, dict[str, Any]], silent: Map
 
     :param silent: why a node has not reported its facts.
     """
-    servers = stack_named(settings.expected["stack"]).observed(facts)
-    state = read_observed(servers, {**settings.expected, "command": COMMAND})
+    servers = collect(settings.expected["stack"], facts)
+    state = read_cluster(servers, config_of({**settings.expected, "command": COMMAND}))
     # No fence device was queried, which can take minutes.
     status = assess(replace(state, uncollected=frozenset({Evidence.FENCE_DEVICES})))
     cluster, primary = status.cluster, status.primary.name if status.primary else ""
     (node,) = (node for node in cluster.nodes if node.name == settings.name)
     reasons = list(_reasons(cluster, node, primary)) if node.reached else []
-    if decision := facts[node.name].get("crm", {}).get("decision"):
-        reasons.append(f"{cluster.advice.manager} has decided: {decision['text']}")
+    agent = read_report(facts[node.name].get("crm", {})).agent
+    if agent and agent.decision:
+        reasons.append(f"{cluster.advice.manager} has decided: {agent.decision['text']}")
     findings = status.findings
     return {
         "name": node.name,

@@ -20,7 +20,7 @@ from ..model.replication import slot_name
 from ..patroni import settings as patroni
 from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.manager_report import corosync_node_ids
-from ..stacks.registry import stack_named
+from ..stacks.registry import collect
 from .backup.rules import OWNED_SETTINGS
 from .failover import timeout_rules
 from .variables import default_of, with_key_defaults
@@ -95,13 +95,13 @@ def _discovered(hostvars: Mapping[str, Any], database: Sequence[str], stack: str
 
 def discovered_of(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> list[dict[str, Any]]:
     """Collect each database node's facts for an operation. Those of an unreachable node are empty."""
-    return stack_named(stack).discovered(_discovered(hostvars, database, stack))
+    return collect(stack, _discovered(hostvars, database, stack))
 
 
 def observed_of(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> list[dict[str, Any]]:
     """Collect each database node's facts for status. Those of an unreachable node are empty."""
     answers = {name: (hostvars[name].get(f"stack_{stack}_observed") or {}).get("server") or {} for name in database}
-    return stack_named(stack).observed(answers)
+    return collect(stack, answers)
 
 
 def known_ids(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> dict[str, int]:

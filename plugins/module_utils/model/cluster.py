@@ -100,6 +100,7 @@ class NodeState:
     :ivar reached: its state was read.
     :ivar queried: the collector has tried to. If not, only the cluster manager's record of it is known.
     :ivar disk_configured: its copy of the cluster manager's configuration mounts the cluster's disk.
+    :ivar disk_status: whether its disk has every acknowledged commit: ``LATEST``, else why not, or empty.
     :ivar manager_running: the cluster manager runs on it.
     :ivar never_joined: this machine was never a member, although the cluster may know its name.
     :ivar not_listening: those of its addresses on which the running PostgreSQL does not listen.
@@ -120,6 +121,7 @@ class NodeState:
     settings: Settings = field(default_factory=Settings)
     disk: DiskState | None = None
     disk_configured: bool = False
+    disk_status: str = ""
     manager_running: bool = False
     never_joined: bool = False
     addresses: tuple[str, ...] = ()

@@ -60,6 +60,7 @@ class Lockout(enum.Enum):
     AHEAD_OF_PRIMARY = enum.auto()
 
 
+_DATA_STATUS = {Commits.ALL: "STREAMING|SYNC", Commits.ASYNCHRONOUS: "STREAMING|ASYNC", Commits.BEHIND: "DISCONNECT"}
 _ENUMS: Mapping[str, type[enum.Enum]] = {
     "membership": Membership,
     "admission": Admission,
@@ -139,6 +140,13 @@ class Member:
     def has_all_commits(self) -> bool:
         """Whether a current record shows that it has every acknowledged commit."""
         return self.commits is Commits.ALL and self.current
+
+    @property
+    def commits_label(self) -> str:
+        """The documented name for ``commits``, which is that of Pacemaker's ``pgsql-data-status``."""
+        if self.commits is Commits.ALL and (self.claims_primary or self.promoted):
+            return "LATEST"
+        return _DATA_STATUS.get(self.commits, "")
 
     @property
     def promotable(self) -> bool:

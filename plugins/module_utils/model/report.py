@@ -72,6 +72,15 @@ class ManagerReport:
         """Return the nodes with a fence action of that status."""
         return tuple(one.target for one in self.fence_actions if one.status == status)
 
+    def fencing_properties(self) -> dict[str, str]:
+        """Return how pgha-agent fences, as the cluster properties that the check of a fence device takes."""
+        if not (self.running and self.agent):
+            return {}
+        return {
+            "stonith-enabled": "true" if self.fencing_enabled else "false",
+            "priority-fencing-delay": f"{round(self.agent.fence_delay_seconds * 1000)}ms",
+        }
+
     def as_data(self) -> dict[str, Any]:
         """Return it as plain data, for a module's result or another node."""
         return asdict(self) | {"own": self.own.as_data(), "members": [one.as_data() for one in self.members]}

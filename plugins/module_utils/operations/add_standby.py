@@ -15,7 +15,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.manager import Membership
 from ..model.service import Role
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .membership import in_service, no_even_split, single_primary, stable
 from .reasons import NAME_TARGET, no_such_node
 
@@ -79,7 +79,7 @@ def check(
 ) -> Result:
     """Refuse unless the target may be added. It is not ``needed`` for a member that streams."""
     config = ClusterConfig(witness=witness, fenced=frozenset(fenced), accept_split_brain=accept_split_brain)
-    cluster = read_discovered(servers, config)
+    cluster = read_cluster(servers, config)
     verdict = add_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(

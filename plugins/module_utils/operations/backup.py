@@ -17,7 +17,7 @@ from ..inventory.backup.restore_target import restore_target
 from ..model.backups import SECOND
 from ..model.cluster import ClusterState, NodeState
 from ..postgres.disk_space import spare_of
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 
 STATUS = "run the status playbook. Nothing was changed."
 
@@ -136,7 +136,7 @@ def check_backup(servers: list[dict[str, Any]], name: str = "", repository: str 
     :param name: that of the cluster.
     :param repository: ``first`` or ``second``; empty for those that work.
     """
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     standbys = [node.name for node in cluster.nodes if node.is_standby and node.backup]
     order = {"node": backup_node(cluster), "standbys": standbys if cluster.capabilities.streaming else []}
     return {**order, **_sources(cluster, name, repository)}
@@ -145,7 +145,7 @@ def check_backup(servers: list[dict[str, Any]], name: str = "", repository: str 
 @reads
 def check_verification(servers: list[dict[str, Any]], name: str = "", repository: str = "", node: str = "") -> Result:
     """Return the node that restores the latest backup on trial."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     return {"node": verify_node(cluster, node), **_sources(cluster, name, repository)}
 
 
@@ -162,7 +162,7 @@ def check_recovery(
     servers: list[dict[str, Any]], options: dict[str, Any], name: str = "", repository: str = "", node: str = ""
 ) -> Result:
     """Return the job of recover_data.yml, for its run options without their prefix."""
-    cluster, arguments = read_discovered(servers), recovery_arguments(options, _read_target(options))
+    cluster, arguments = read_cluster(servers), recovery_arguments(options, _read_target(options))
     node = verify_node(cluster, node) if options["recover_dump"] else recovery_node(cluster, node)
     rooms = f"--rooms={json.dumps(rooms_beside(cluster, node))}"
     return {"node": node, "arguments": [*arguments, rooms], **_sources(cluster, name, repository)}
@@ -176,7 +176,7 @@ def check_restore(
 
     :param node: the one to use if there is no primary.
     """
-    cluster, target = read_discovered(servers), _read_target(options)
+    cluster, target = read_cluster(servers), _read_target(options)
     order, sources = restore_order(cluster, node), _sources(cluster, name, repository)
     if order.bare:
         # New servers get every repository of the inventory.

@@ -23,7 +23,7 @@ from ..model.manager import Membership
 from ..postgres.config.hba_file import Entry
 from ..runtime.site_state import Phase
 from ..stacks.base import Stack
-from ..stacks.registry import read_discovered, stack_named
+from ..stacks.registry import read_cluster, stack_named
 from .data_plan import Action, NodeData, Step, data_plan, node_data, refuse_obstacles
 from .reasons import knows_standby_clusters
 from .settings import refuse_too_few, refuse_without_logical
@@ -57,7 +57,8 @@ def joining(cluster: ClusterState) -> list[str]:
     The cluster manager probes a node as soon as it joins, and fences it if the probes cannot run. Whatever they need
     must therefore be installed first.
     """
-    if not cluster.manager.running:
+    # The cluster that Debian's packages start on a new machine knows none of these nodes.
+    if all(node.member.membership is Membership.UNKNOWN for node in cluster.nodes):
         return []
 
     def is_new(node: NodeState) -> bool:
@@ -217,7 +218,7 @@ def plan_data(
     :param peer: ``source`` with ``pgha_standby_of``, and ``standby`` with ``pgha_standby_cluster``.
     :param restored: the primary was just restored, so the data of an unverified node is not compared with it.
     """
-    cluster = read_discovered(servers, ClusterConfig(name=name))
+    cluster = read_cluster(servers, ClusterConfig(name=name))
     planned = plan(stack_named(cluster.stack), cluster, primary, leaving, restored=restored, peer=peer)
     return {
         "actions": {step.node: step.action.value for step in planned.steps},
@@ -247,7 +248,7 @@ def due_phases(
     :param since: for each host, what has changed according to its deploy record.
     :param phases: those that the changes need. Without it, any change needs all.
     """
-    reasons = list(reasons_for_full_run(read_discovered(servers), actions, since))
+    reasons = list(reasons_for_full_run(read_cluster(servers), actions, since))
     changes = [f"{host}: {change}" for host, changed in since.items() for change in changed or ()]
     everything = reasons or thorough or (changes and phases is None)
     phases = ordered(PHASES if everything else phases or ())

@@ -16,7 +16,7 @@ from ..common.errors import PghaError
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState
 from ..stacks.disks import DrbdDisk
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from ..storage.drbd.split_brain import Relation, Report, report
 from .reasons import no_such_node
 
@@ -63,7 +63,7 @@ def resolved(cluster: ClusterState) -> bool:
 @reads
 def check(servers: list[dict[str, Any]], victim: str) -> Result:
     """Refuse unless the victim may discard its writes, or there is nothing to resolve."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     if cluster.node(victim) and resolved(cluster):
         line = "The disks are connected and share one history: there is nothing to resolve."
         return {"needed": False, "victim": victim, "lines": [line]}

@@ -13,7 +13,7 @@ from ..common.errors import PghaError
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState
 from ..stacks.disks import DrbdDisk
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .reasons import SEE_STATUS
 
 
@@ -48,7 +48,7 @@ def verification_verdict(cluster: ClusterState) -> Verdict:
 @reads
 def check(servers: list[dict[str, Any]]) -> Result:
     """Return the node on which the verification starts. One that is already running is no obstacle."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     verdict, name = verification_verdict(cluster), source(cluster)
     if verdict.blocks:
         raise PghaError(

@@ -25,7 +25,7 @@ from ..model.cluster import ClusterState
 from ..model.config import Mode
 from ..model.findings import problems
 from ..site.takeover import Takeover
-from ..stacks.registry import read_observed
+from ..stacks.registry import config_of, read_cluster
 from ..status.report import Health, Status, assess
 from ..status.text import table
 from .reasons import SEE_STATUS, no_postgresql
@@ -143,7 +143,7 @@ def check(
 
     :param hold: that copy stays writable.
     """
-    status = assess(read_observed(observed, expected))
+    status = assess(read_cluster(observed, config_of(expected)))
     if status.cluster.follows:
         node, lines = takeover_plan(status, faults, target, hold=hold)
         return {"faults": [], "node": node, "lines": lines}

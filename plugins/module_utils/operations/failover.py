@@ -20,7 +20,8 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Condition, Role
 from ..model.wal import Copy, divergence, divergence_point, lacks, lsn_text, newest, positions, refutes_record
-from ..stacks.registry import read_discovered
+from ..ocf.core.attributes import LATEST
+from ..stacks.registry import read_cluster
 from .reasons import SEE_STATUS, no_such_node
 
 LOSS_ACCEPTED = "loss_accepted"
@@ -106,8 +107,10 @@ def _by_wal(target: NodeState, mine: Copy, others: Sequence[NodeState], accepted
 
 def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) -> Reason:
     name, member, mine = target.name, target.member, target.data.position
-    if member.has_all_commits:
-        return safe("has_every_commit", f"{name} has every acknowledged commit ({member.data_status}).")
+    data_status = target.disk_status if target.disk else member.data_status
+    complete = data_status == LATEST if target.disk else member.has_all_commits
+    if complete:
+        return safe("has_every_commit", f"{name} has every acknowledged commit ({data_status}).")
     known = [(node.data.position, node) for node in others if node.data.position]
     theirs, ahead = max(known, key=lambda pair: pair[0], default=(None, None))
     extent = "how many is not known, because no other node's data can be read"
@@ -127,7 +130,7 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
                 extent += f" and on timeline {mine.timeline} instead of {theirs.timeline}"
     stale = "" if member.current else ", which may be stale: it has not rejoined its peers since its restart"
     message = (
-        f"{name} may lack acknowledged commits (its data is recorded as {member.data_status or 'unknown'}{stale}): "
+        f"{name} may lack acknowledged commits (its data is recorded as {data_status or 'unknown'}{stale}): "
         f"{extent}{_lost_seconds(target, ahead)}."
     )
     return _loss(target, accepted, message, advice)
@@ -205,4 +208,4 @@ def plan_failover(
 @reads
 def check(servers: list[dict[str, Any]], target: str, accept_loss: str = "") -> Result:
     """Check the preconditions of failover.yml."""
-    return plan_failover(read_discovered(servers), target, accept_loss)
+    return plan_failover(read_cluster(servers), target, accept_loss)

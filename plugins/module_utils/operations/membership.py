@@ -33,9 +33,11 @@ def stable(cluster: ClusterState) -> Iterator[Reason]:
     manager = cluster.manager
     # Each absent node accounts for one missing vote.
     absent = sum(node.member.membership in (Membership.OFFLINE, Membership.LOST) for node in cluster.nodes)
+    # With a lease, the votes are those of ZooKeeper or etcd, which no added or removed node changes.
+    witness = cluster.config.witness and not cluster.capabilities.lease
     if not manager.quorum:
         yield NO_QUORUM
-    elif cluster.config.witness and manager.votes and manager.votes.missing > absent:
+    elif witness and manager.votes and manager.votes.missing > absent:
         yield unknown("vote_missing", "The witness is not voting: with one node fewer there may be no majority.")
     if manager.maintenance_until:
         yield unsafe(

@@ -18,7 +18,7 @@ from ..inventory.postgresql.parsing import NO_RATE, clone_rate
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Role
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .reasons import NAME_TARGET, knows_standby_clusters, no_such_node
 from .standby_cluster import to_rebuild
 
@@ -129,4 +129,4 @@ def check(servers: list[dict[str, Any]], target: str = "", how: How = "cheapest"
     """Check the preconditions of rebuild_standby.yml."""
     if clone_rate(max_rate) is None:
         raise PghaError(f"pgha_clone_max_rate: {max_rate} {NO_RATE}.")
-    return plan_rebuild(read_discovered(servers), target, how)
+    return plan_rebuild(read_cluster(servers), target, how)

@@ -16,7 +16,7 @@ from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..migrations.lower_limits import refuse_lowered
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import Role
-from ..stacks.registry import read_discovered, read_observed
+from ..stacks.registry import config_of, read_cluster
 from .reasons import SEE_STATUS, no_postgresql
 from .settings import refuse_too_few
 
@@ -39,7 +39,7 @@ def reload_verdict(cluster: ClusterState) -> Verdict:
     if cluster.units:
         return judge([no_postgresql(cluster)])
     reasons = [_node(node) for node in cluster.nodes]
-    if not any(node.member.has_record for node in cluster.nodes):
+    if not any(node.member.has_record or node.disk for node in cluster.nodes):
         reasons.append(unknown("no_cluster", "The cluster manager is not running on any reachable node."))
     return judge(reasons)
 
@@ -56,7 +56,7 @@ def pending_restarts(cluster: ClusterState) -> dict[str, list[str]]:
 @reads
 def check(servers: list[dict[str, Any]]) -> Result:
     """Refuse a reload that would miss a node, and settings with which a standby would not start."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     verdict = reload_verdict(cluster)
     if verdict.blocks:
         raise PghaError(
@@ -73,7 +73,7 @@ def check(servers: list[dict[str, Any]]) -> Result:
 @reads
 def report(observed: list[dict[str, Any]], expected: dict[str, Any]) -> Result:
     """List the settings that are pending a restart. After a reload, these are the ones that it could not apply."""
-    cluster = read_observed(observed, expected)
+    cluster = read_cluster(observed, config_of(expected))
     if not (pending := pending_restarts(cluster)):
         return {"lines": ["No setting is pending a restart: all of them are in effect."]}
     listed = [f"{name} is pending a restart on {', '.join(nodes)}" for name, nodes in pending.items()]

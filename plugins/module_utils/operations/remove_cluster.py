@@ -14,7 +14,7 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.errors import UNCHANGED, PghaError
 from ..model.cluster import ClusterState, NodeState
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .reasons import knows_standby_clusters
 
 
@@ -66,7 +66,7 @@ def check(
     servers: list[dict[str, Any]], begun: Sequence[str] = (), lost: str = "", accept: Sequence[str] = ()
 ) -> Result:
     """Return what becomes of each node. The parameters are those of :func:`survivor`."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     if any(node.vitals.move for node in cluster.nodes):
         raise PghaError("A logical move has not ended.", next_step=f"run end_move.yml first. {UNCHANGED}")
     primary = survivor(cluster, begun, lost, accept)

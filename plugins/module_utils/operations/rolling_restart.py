@@ -21,7 +21,7 @@ from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..migrations.lower_limits import lowered_by_restart
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig, Mode
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .reasons import no_postgresql
 from .switchover import (
     ACCEPTABLE,
@@ -227,7 +227,7 @@ def check(
             "the primary last, and chooses the new primary itself.",
             next_step="run it without pgha_target",
         )
-    cluster = read_discovered(servers, ClusterConfig(mode=mode))
+    cluster = read_cluster(servers, ClusterConfig(mode=mode))
     read = [Host(name, bool(facts), name in proxies, **facts) for name, facts in (hosts or {}).items()]
     order = restart_order(cluster, which, accept, read if which.reboots else ())
     if order.verdict.blocks:

@@ -8,13 +8,13 @@ from typing import Any
 
 from ..common.calls import Result, reads
 from ..common.errors import PghaError
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 
 
 @reads
 def check(servers: list[dict[str, Any]]) -> Result:
     """Return the primary. Every node must be reachable: one that missed the new passwords could not replicate."""
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     missing = [node.name for node in cluster.nodes if not node.reached]
     if missing or cluster.primary is None:
         reason = f"Unreachable: {', '.join(missing)}." if missing else "There is not exactly one primary."

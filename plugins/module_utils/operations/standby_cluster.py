@@ -14,7 +14,7 @@ from ..common.errors import UNCHANGED, PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..runtime.site_state import Phase
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .data_plan import Action, Step
 from .reasons import SEE_STATUS, knows_standby_clusters, no_such_node
 
@@ -182,6 +182,6 @@ def check_promotion(
 
     :param preferred: the node to take if several are equally good.
     """
-    cluster = read_discovered(servers)
+    cluster = read_cluster(servers)
     plan = promotion_plan(cluster, target, preferred, accept)
     return {**asdict(plan), "reached": [node.name for node in cluster.nodes if node.reached]}

@@ -13,7 +13,7 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.text import status_query
 from ..model.findings import actions, problems
-from ..stacks.registry import read_observed, stack_named
+from ..stacks.registry import collect, config_of, read_cluster
 from ..status.harm import harm
 from ..status.html import as_html
 from ..status.json_report import as_json
@@ -40,8 +40,8 @@ def report(
     :param html: one that receives the page.
     :param query: a JMESPath expression, whose result is the ``answer``.
     """
-    expected = {**expected, "hba_bypasses": hba_bypasses, "accept_hba_bypass": accept_hba_bypass}
-    status = assess(read_observed(observed, expected))
+    config = config_of({**expected, "hba_bypasses": hba_bypasses, "accept_hba_bypass": accept_hba_bypass})
+    status = assess(read_cluster(observed, config))
     document = as_json(status)
     if path:
         Path(path).expanduser().write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
@@ -50,8 +50,8 @@ def report(
         Path(html).expanduser().write_text(page, encoding="utf-8")
     worse = []
     if found and any(found.values()):
-        before = stack_named(expected["stack"]).observed(found)
-        worse = harm(assess(read_observed(before, expected)), status)
+        before = collect(expected["stack"], found)
+        worse = harm(assess(read_cluster(before, config)), status)
     return {
         "report": document,
         "lines": lines(status),

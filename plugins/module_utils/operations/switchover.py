@@ -22,7 +22,7 @@ from ..model.manager import Membership
 from ..model.rehearsal import Obstacle
 from ..model.service import Role
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0
@@ -247,4 +247,4 @@ def check(
 ) -> Result:
     """Check the preconditions of switchover.yml."""
     refuse_unknown_codes(accept, "pgha_accept")
-    return vars(plan_switchover(read_discovered(servers, ClusterConfig(mode=mode)), target, accept))
+    return vars(plan_switchover(read_cluster(servers, ClusterConfig(mode=mode)), target, accept))

@@ -12,12 +12,12 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState
 from ..model.config import ClusterConfig
 from ..model.vitals import Vitals
-from ..stacks.registry import read_discovered
+from ..stacks.registry import read_cluster
 from ..status.vitals import repair
 
 
 def _read_cluster(servers: list[dict[str, Any]], command: str = "") -> ClusterState:
-    cluster = read_discovered(servers, ClusterConfig(command=command))
+    cluster = read_cluster(servers, ClusterConfig(command=command))
     if cluster.units or len(cluster.primaries) != 1:
         raise PghaError("The check needs exactly one running PostgreSQL primary.", next_step="run the status playbook")
     return cluster

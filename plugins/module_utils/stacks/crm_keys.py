@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Renders the report of pgha-agent or Patroni with the keys of ``crm_info``, as ``agent_info`` documents them. Pure.
 
-Users and roles read these keys. Our code reads the typed report, which travels beside them under the key ``report``.
+Our code and roles read the typed report. Only a ``pgha`` of release 0.4.0 also gets these keys, over the control port.
 """
 
 from __future__ import annotations
@@ -14,19 +14,11 @@ from typing import Any
 from ..model.manager import Commits, Member, Membership
 from ..model.report import AgentState, ManagerReport
 
-_DATA_STATUS = {Commits.ALL: "STREAMING|SYNC", Commits.ASYNCHRONOUS: "STREAMING|ASYNC", Commits.BEHIND: "DISCONNECT"}
 _PACEMAKER_ONLY: dict[str, Any] = {
     **dict.fromkeys(("dc", "window"), ""),
     **{key: [] for key in ("resources", "failures", "unfencing", "constraints", "configured_resources")},
     "configured_nodes": {},
 }
-
-
-def data_status(member: Member) -> str:
-    """Return the documented term for the commits that a member has."""
-    if member.commits is Commits.ALL and (member.claims_primary or member.promoted):
-        return "LATEST"
-    return _DATA_STATUS.get(member.commits, "")
 
 
 def _attributes(member: Member, *, with_role: bool) -> dict[str, str]:
@@ -35,7 +27,7 @@ def _attributes(member: Member, *, with_role: bool) -> dict[str, str]:
     of_data = {
         "pgha-data": "ready",
         "pgha-role": ("primary" if member.claims_primary else "standby") if with_role else "",
-        "postgresql-data-status": data_status(member),
+        "postgresql-data-status": member.commits_label,
         "postgresql-status": status,
         "pgha-unreached": "yes" if member.isolated else "",
     }
@@ -52,20 +44,12 @@ def _node(member: Member) -> dict[str, Any]:
     return {"name": member.name, "id": member.name, "online": member.connected, **flags, "shutdown": False, "dc": False}
 
 
-def fencing_properties(report: ManagerReport, agent: AgentState) -> dict[str, str]:
-    """Return how pgha-agent fences, as the cluster properties that the check of a fence device takes."""
-    return {
-        "stonith-enabled": "true" if report.fencing_enabled else "false",
-        "priority-fencing-delay": f"{round(agent.fence_delay_seconds * 1000)}ms",
-    }
-
-
 def _of_agent(report: ManagerReport, agent: AgentState) -> dict[str, Any]:
     return {
         **_PACEMAKER_ONLY,
         "changed": False,
         "fencing": [{"action": "off", **asdict(action), "reason": ""} for action in report.fence_actions],
-        "properties": fencing_properties(report, agent) if report.running else {},
+        "properties": report.fencing_properties(),
         "hardware": agent.hardware,
         "decision": dict(agent.decision),
         **({"etcd": dict(agent.etcd)} if agent.etcd else {}),
@@ -81,7 +65,6 @@ def crm_keys(report: ManagerReport) -> dict[str, Any]:
 
     own = report.own
     return {
-        "report": report.as_data(),
         "cluster_running": report.running,
         "with_quorum": report.quorum,
         "votes": {"expected": report.votes.expected, "total": report.votes.present} if report.votes else {},

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derives roles and replication state from the disks, for the filters ``observed`` and ``discovered``.
+"""Derives roles and replication state from the disks.
 
 The node that runs the service is the primary. The other is a standby if its disk is up, it is streaming if it would
 have every commit now, and its lag is what its disk still lacks. A shared disk has no second copy: there a node is
@@ -13,13 +13,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeAlias
 
-from ..model.manager import Membership
+from ..model.cluster import NodeState
 from ..model.service import Role
-from ..ocf.core.attributes import DATA_STATUS
+from ..ocf.core.attributes import LATEST
 from ..storage.drbd.forced_promotion import PREFIX
 from .disk_owner import ids_differ
 from .disks import DrbdDisk, SharedDisk, differing_bytes, owner_of, read_disk
-from .manager_report import best_report, listed_nodes, membership
+from .manager_report import best_report, read_report
 from .node_facts import Facts
 from .pacemaker_cib import Constraint
 
@@ -32,13 +32,6 @@ DISK_CLONE = "disk-clone"
 def fence_constraint(constraints: Iterable[Constraint]) -> Constraint | None:
     """Return the constraint by which DRBD's fence-peer handler allows promotion on its own node only."""
     return next((one for one in constraints if one.id.startswith(PREFIX) and DISK_CLONE in one.resources), None)
-
-
-def _is_online(server: Facts, servers: Sequence[Facts]) -> bool:
-    if "member" in server:
-        return bool(server["member"] == Membership.ONLINE)
-    report = best_report([one.get("crm") or {} for one in servers])
-    return membership(listed_nodes(report).get(server["name"])) is Membership.ONLINE
 
 
 def _streams(disk: Disk, active: Disk | None, *, online: bool) -> bool:
@@ -75,24 +68,27 @@ def _passive(postgres: Facts, disk: Disk, primary: Facts, *, streaming: bool, di
     }
 
 
-def _data_status(name: str, disk: Disk, survivor: str) -> str:
-    banned = survivor not in ("", name)
-    if disk.usable if isinstance(disk, SharedDisk) else disk.has_all_commits(banned=banned):
-        return "LATEST"
-    return f"older than that of {survivor}" if banned else ""
-
-
-def with_disk_roles(servers: Sequence[Facts], survivor: str = "") -> list[dict[str, Any]]:
-    """Return the nodes' entries with the roles and replication state that follow from their disks.
+def disk_status(node: NodeState, survivor: str) -> str:
+    """Return ``LATEST`` if a node's disk has every acknowledged commit, else why not; empty if that is not known.
 
     :param survivor: the node that has fenced its peer's disk by a constraint, if any.
     """
+    disk, banned = node.disk, survivor not in ("", node.name)
+    if isinstance(disk, SharedDisk) and disk.usable:
+        return LATEST
+    if isinstance(disk, DrbdDisk) and disk.has_all_commits(banned=banned):
+        return LATEST
+    return f"older than that of {survivor}" if banned else ""
+
+
+def with_disk_roles(servers: Sequence[Facts]) -> list[dict[str, Any]]:
+    """Return the nodes' entries with the roles and replication state that follow from their disks."""
     services: Mapping[str, Facts] = {one["name"]: one.get("postgres") or {} for one in servers}
     disks = {one["name"]: disk for one in servers if (disk := read_disk(one["name"], one.get("disk") or {}))}
     primary = next((name for name, service in services.items() if service.get("role") == Role.PRIMARY), "")
     active = disks.get(primary)
-    online = {one["name"]: _is_online(one, servers) for one in servers}
-    streams = {name: _streams(disk, active, online=online[name]) for name, disk in disks.items()}
+    report = read_report(best_report(one.get("crm") or {} for one in servers))
+    streams = {name: _streams(disk, active, online=report.member(name).online) for name, disk in disks.items()}
     entries = [dict(one) for one in servers]
     for entry in entries if disks else ():
         name = entry["name"]
@@ -111,6 +107,4 @@ def with_disk_roles(servers: Sequence[Facts], survivor: str = "") -> list[dict[s
                 service, disk, services.get(primary, {}), streaming=streams[name], differs=differs
             )
             entry["postgres"]["cannot_read"] = ids_differ(owner_of(active), disk.owner)
-        if disk and "attributes" in entry:
-            entry["attributes"] = {**entry["attributes"], DATA_STATUS: _data_status(name, disk, survivor)}
     return entries

@@ -7,14 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.findings import Finding
 from . import disk_findings, disk_preconditions, pacemaker_cib
 from .base import Stack
-from .disk_replication import fence_constraint, with_disk_roles
+from .disk_replication import disk_status, fence_constraint, with_disk_roles
 from .inventory_rules.corosync import DrbdRules
 from .manager_report import best_report
 from .node_facts import Facts
@@ -27,21 +26,22 @@ class DrbdStack(Stack):
     name = "drbd"
     inventory_rules = DrbdRules()
 
-    def observed(self, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:
-        """Derive the passive node's role from its disk."""
-        return with_disk_roles(super().observed(answers))
+    def read(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
+        """Derive the passive node's role from its disk, and its data status from DRBD's fencing constraint.
 
-    def discovered(self, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:
-        """Derive the passive node's role from its disk, and its data status from DRBD's fencing constraint."""
-        report = best_report([one.get("crm") or {} for one in answers.values()])
-        constraint = fence_constraint(Cib.of(report).constraints)
-        return with_disk_roles(super().discovered(answers), constraint.node if constraint else "")
-
-    def read_discovered(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
-        """A CIB that mounts the disk shows that it holds the cluster's data, even while the cluster is stopped."""
-        cluster = super().read_discovered(servers, config)
-        configured = {one["name"] for one in servers if "filesystem" in (one.get("resources") or ())}
-        nodes = tuple(replace(node, disk_configured=node.name in configured) for node in cluster.nodes)
+        A CIB that mounts the disk shows that it holds the cluster's data, even while the cluster is stopped.
+        """
+        cluster = super().read(with_disk_roles(servers), config)
+        crms = {server["name"]: server.get("crm") or {} for server in servers}
+        constraint = fence_constraint(Cib.of(best_report(crms.values())).constraints)
+        nodes = tuple(
+            replace(
+                node,
+                disk_configured="filesystem" in (crms[node.name].get("configured_resources") or ()),
+                disk_status=disk_status(node, constraint.node if constraint else ""),
+            )
+            for node in cluster.nodes
+        )
         return replace(cluster, nodes=nodes)
 
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:

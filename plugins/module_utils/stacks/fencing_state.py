@@ -12,7 +12,6 @@ from ..fencing.check import Target
 from ..model.advice import AGENT, PACEMAKER, Advice
 from ..model.report import ManagerReport
 from ..pacemaker.model import Monitor
-from .crm_keys import fencing_properties
 
 
 @dataclass(frozen=True)
@@ -102,7 +101,7 @@ def of_agent(report: ManagerReport) -> Cluster | None:
         present=online,
         failed=frozenset(report.fence_targets("failed")),
         attributes=report.agent.notes,
-        properties=fencing_properties(report, report.agent),
+        properties=report.fencing_properties(),
         devices=None,
         promoted=frozenset(one.name for one in report.members if one.promoted),
         advice=AGENT,

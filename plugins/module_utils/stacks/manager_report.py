@@ -11,22 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from ..model.capabilities import Capabilities
 from ..model.manager import Member, Membership, Votes
 from ..model.report import FenceAction, ManagerReport
 from ..node.managers.pacemaker_view import with_attributes
-from .crm_keys import data_status
 from .node_facts import Facts
 from .pacemaker_cib import Cib, with_lockout
 
 SERVICE_RESOURCES = ("postgresql", "application", "filesystem")
 """The service and what it cannot run without. A node on which one of them has failed is no switchover target."""
-
-
-def best_report(reports: Iterable[Facts]) -> Facts:
-    """Return the report of a node with quorum, else that of any running cluster manager, else an empty one."""
-    running = [report for report in reports if report.get("cluster_running")]
-    return next((report for report in running if report.get("with_quorum")), running[0] if running else {})
 
 
 def listed_nodes(report: Facts) -> dict[str, Facts]:
@@ -44,12 +36,6 @@ def membership(node: Facts | None) -> Membership:
     return Membership.ONLINE if node.get("online") else Membership.OFFLINE
 
 
-def pacemaker_member(member: Member, attributes: Facts, crm: Facts, capabilities: Capabilities) -> Member:
-    """Add a member's node attributes, and what its failures and the constraints in ``crm`` say."""
-    guarded = capabilities.corosync and capabilities.streaming
-    return with_lockout(with_attributes(member, attributes, streaming=guarded), Cib.of(crm))
-
-
 def _service_failures(crm: Facts, name: str) -> tuple[str, ...]:
     return tuple(
         f"{one.get('task')}: {one.get('reason') or one.get('status')}"
@@ -58,12 +44,15 @@ def _service_failures(crm: Facts, name: str) -> tuple[str, ...]:
     )
 
 
-def _of_pacemaker(crm: Facts, capabilities: Capabilities) -> ManagerReport:
-    def member(name: str, node: Facts) -> Member:
-        promoted, failures = name in (crm.get("promoted") or ()), _service_failures(crm, name)
-        listed = Member(name, membership(node), bool(node.get("online")), promoted, failures=failures)
-        return pacemaker_member(listed, (crm.get("node_attributes") or {}).get(name, {}), crm, capabilities)
+def _pacemaker_member(crm: Facts, name: str, *, guarded: bool) -> Member:
+    node, promoted = listed_nodes(crm).get(name), name in (crm.get("promoted") or ())
+    connected = bool(node and node.get("online"))
+    member = Member(name, membership(node), connected, promoted, failures=_service_failures(crm, name))
+    attributes = (crm.get("node_attributes") or {}).get(name, {})
+    return with_lockout(with_attributes(member, attributes, streaming=guarded), Cib.of(crm))
 
+
+def _of_pacemaker(crm: Facts, *, guarded: bool) -> ManagerReport:
     properties, votes = crm.get("properties") or {}, crm.get("votes")
     return ManagerReport(
         # Its nodes store nothing themselves.
@@ -71,7 +60,7 @@ def _of_pacemaker(crm: Facts, capabilities: Capabilities) -> ManagerReport:
         running=bool(crm.get("cluster_running")),
         quorum=bool(crm.get("with_quorum")),
         votes=Votes(votes["expected"], votes["total"]) if votes else None,
-        members=tuple(member(name, node) for name, node in listed_nodes(crm).items()),
+        members=tuple(_pacemaker_member(crm, name, guarded=guarded) for name in listed_nodes(crm)),
         maintenance=properties.get("maintenance-mode") == "true",
         fencing_enabled=properties.get("stonith-enabled") != "false",
         fence_actions=tuple(FenceAction(one["target"], one["status"]) for one in crm.get("fencing") or ()),
@@ -84,35 +73,45 @@ def _of_pacemaker(crm: Facts, capabilities: Capabilities) -> ManagerReport:
     )
 
 
-def is_typed(crm: Facts) -> bool:
-    """Return whether it holds the typed report. A peer of release 0.4.0 sends only Pacemaker's keys, on every stack."""
-    return "report" in crm
+def read_report(crm: Facts, *, guarded: bool = False) -> ManagerReport:
+    """Return one node's report. A peer of release 0.4.0 sends Pacemaker's keys on every stack.
+
+    :param guarded: the nodes run ``ocf:pgha:pgsql`` and pgha-guard.
+    """
+    if "report" not in crm:
+        return _of_pacemaker(crm, guarded=guarded)
+    report = ManagerReport.of(crm["report"])
+
+    def labelled(member: Member) -> Member:
+        noted = report.agent is not None and bool(report.agent.notes.get(member.name))
+        return replace(member, data_status=member.commits_label, has_record=member.verified or noted)
+
+    own = labelled(report.own) if report.own.has_record else Member("")
+    return replace(report, own=own, members=tuple(map(labelled, report.members)))
 
 
-def _with_terms(report: ManagerReport, member: Member) -> Member:
-    noted = report.agent is not None and bool(report.agent.notes.get(member.name))
-    return replace(member, data_status=data_status(member), has_record=member.verified or noted)
+def best_report(crms: Iterable[Facts]) -> Facts:
+    """Return the report of a node with quorum, else that of any running cluster manager, else an empty one."""
+    running = [crm for crm in crms if read_report(crm).running]
+    return next((crm for crm in running if read_report(crm).quorum), running[0] if running else {})
 
 
-def combined(crms: Sequence[Facts], capabilities: Capabilities) -> tuple[ManagerReport, dict[str, Member]]:
-    """Return the best of the nodes' reports, and the record of each node that any of them knows.
+def combined(crms: Mapping[str, Facts], *, guarded: bool) -> tuple[ManagerReport, dict[str, Member]]:
+    """Return the best of the nodes' reports, and the record of each node, whether or not it is a member.
 
     What a node stores about its own data overrides what its peer has heard, even if no cluster manager runs.
     """
-    best = best_report(crms)
-    if is_typed(best):
-        report = ManagerReport.of(best["report"])
-        records = {one.name: _with_terms(report, one) for one in report.members}
-    else:
-        report = _of_pacemaker(best, capabilities)
-        records = {one.name: one for one in report.members}
-    for theirs in (ManagerReport.of(crm["report"]) for crm in crms if is_typed(crm)):
-        if theirs.own.has_record:
-            own, heard = _with_terms(theirs, theirs.own), report.member(theirs.own.name)
+    best = best_report(crms.values())
+    report = read_report(best, guarded=guarded)
+    records = {name: _pacemaker_member(best, name, guarded=guarded) for name in crms}
+    records |= {member.name: member for member in report.members}
+    for own in (read_report(crm).own for crm in crms.values()):
+        if own.name:
+            heard = report.member(own.name)
             records[own.name] = replace(
                 own, membership=heard.membership, connected=heard.connected, promoted=heard.promoted
             )
-    return replace(report, members=tuple(records[one.name] for one in report.members)), records
+    return replace(report, members=tuple(records[member.name] for member in report.members)), records
 
 
 def in_quorum(seen: Sequence[Mapping[str, bool]]) -> dict[str, bool]:
@@ -122,7 +121,8 @@ def in_quorum(seen: Sequence[Mapping[str, bool]]) -> dict[str, bool]:
 
 def etcd_of(crm: Facts) -> Facts:
     """Return the ``members`` of etcd as a node sees them, and the ``problem`` of its key."""
-    return {"members": {}, "problem": "", **(crm.get("etcd") or {})}
+    agent = read_report(crm).agent
+    return {"members": {}, "problem": "", **(agent.etcd if agent else crm.get("etcd") or {})}
 
 
 def ensemble_of(crms: Iterable[Facts]) -> dict[str, bool]:

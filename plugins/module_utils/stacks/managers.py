@@ -13,20 +13,19 @@ from ..common.runner import Runner
 from ..pacemaker import state as pacemaker
 from ..patroni import report as patroni
 from . import fence_probe
-from .crm_keys import crm_keys
 from .fencing_state import Cluster, of_agent
-from .manager_report import ensemble_of
+from .manager_report import ensemble_of, read_report
 
 
 def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
-    """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
+    """Return the key ``crm`` of the facts, the view for the fence checks, and Pacemaker's full state."""
     if kind == "agent":
         report = agent.look(runner, name)
-        return crm_keys(report), of_agent(report), None
+        return {"report": report.as_data()}, of_agent(report), None
     if kind == "patroni":
         found = patroni.look(name)
         store = {"zookeeper": found.zookeeper, **({"etcd": {"members": found.etcd}} if found.etcd else {})}
-        return {**crm_keys(found.report), "configuration": found.configuration, **store}, None, None
+        return {"report": found.report.as_data(), "configuration": found.configuration, **store}, None, None
     observed = pacemaker.read_state(runner)
     return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
 
@@ -34,9 +33,9 @@ def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster 
 def has_all_votes(kind: str, name: str, runner: Runner) -> bool:
     """Return whether the cluster would keep its quorum without any one host."""
     try:
-        report = look(kind, name, runner)[0]
+        crm = look(kind, name, runner)[0]
     except PghaError:
         # It is still starting.
         return False
-    votes, ensemble = report.get("votes") or {}, ensemble_of([report])
-    return bool(report.get("with_quorum")) and votes.get("total") == votes.get("expected") and all(ensemble.values())
+    report = read_report(crm)
+    return report.quorum and not (report.votes and report.votes.missing) and all(ensemble_of([crm]).values())

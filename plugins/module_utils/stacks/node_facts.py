@@ -174,7 +174,7 @@ def _rejoin(rejoin: Facts) -> Rejoin | None:
 
 
 def read_node(server: Facts, member: Member) -> NodeState:
-    """Parse one element of the result of the filter ``observed`` or ``discovered``."""
+    """Parse one element of the result of :func:`registry.collect`."""
     postgres = server.get("postgres") or {}
     reached = bool(server.get("reached", postgres))
     return NodeState(

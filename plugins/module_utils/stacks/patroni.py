@@ -7,13 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.config import ClusterConfig
 from ..model.findings import Finding
-from ..model.manager import Member, Votes
+from ..model.manager import Votes
 from ..model.replication import Slot
 from ..model.service import Role
 from ..patroni.settings import differences, slot_of
@@ -51,28 +50,19 @@ class PatroniStack(Stack):
         """A former member would have a data directory."""
         return node.role is Role.NO_DATA
 
-    def discovered(self, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:
-        """Add which nodes run ZooKeeper."""
-        ensemble = ensemble_of(one.get("crm") or {} for one in answers.values())
-        return [{**one, "ensemble": one["name"] in ensemble} for one in super().discovered(answers)]
-
-    def _discovered_member(self, server: Facts) -> Member:
-        """A server of the ensemble must stay."""
-        return replace(super()._discovered_member(server), needed_because=ENSEMBLE if server.get("ensemble") else "")
+    def read(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
+        """Count the servers of the ensemble as the votes. A node that runs one must stay."""
+        cluster = _with_standby_slots(super().read(servers, config))
+        serving = ensemble_of(server.get("crm") or {} for server in servers)
+        votes = Votes(len(serving), sum(serving.values())) if serving else None
+        nodes = tuple(
+            replace(node, member=replace(node.member, needed_because=ENSEMBLE)) if node.name in serving else node
+            for node in cluster.nodes
+        )
+        return replace(cluster, manager=replace(cluster.manager, votes=votes), nodes=nodes)
 
     def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
         """Report on the dynamic configuration."""
         for text in differences(report["configuration"], cluster.config.mode) if report.get("configuration") else ():
             undo = f"{cluster.config.play('reload')} undoes the drift"
             yield Finding(Code.CONFIGURATION_DRIFT, f"drift: in Patroni's dynamic configuration, {text}", undo)
-
-    def read_observed(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
-        """Count the servers of the ensemble as the votes."""
-        cluster = _with_standby_slots(super().read_observed(servers, config))
-        serving = ensemble_of(one["crm"] for one in servers)
-        votes = Votes(len(serving), sum(serving.values())) if serving else None
-        return replace(cluster, manager=replace(cluster.manager, votes=votes))
-
-    def read_discovered(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
-        """Build the state for an operation."""
-        return _with_standby_slots(super().read_discovered(servers, config))

@@ -62,12 +62,17 @@ def stack_named(name: object) -> Stack:
     return STACKS.get(name, DEFAULT) if isinstance(name, str) else DEFAULT
 
 
-def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, Any]) -> ClusterState:
-    """Parse the result of the filter ``observed``.
+def collect(stack: str, answers: Mapping[str, Facts]) -> list[dict[str, Any]]:
+    """Return one entry for each node: its facts, with its name and stack. An unreachable node has no facts."""
+    return [
+        {**facts, "name": name, "stack": stack, "reached": bool(facts.get("postgres"))}
+        for name, facts in answers.items()
+    ]
 
-    :param expected: the value of ``pgha_config.expected``.
-    """
-    config = ClusterConfig(
+
+def config_of(expected: Mapping[str, Any]) -> ClusterConfig:
+    """Parse the value of ``pgha_config.expected``."""
+    return ClusterConfig(
         name=expected["cluster"],
         mode=Mode(expected["mode"]),
         vips={kind: comparable(address) for kind, address in expected["virtual"].items()},
@@ -79,10 +84,9 @@ def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, A
         accept_hba_bypass=bool(expected.get("accept_hba_bypass")),
         etcd=bool(expected.get("etcd")),
     )
-    return stack_named(expected["stack"]).read_observed(servers, config)
 
 
-def read_discovered(servers: Sequence[Mapping[str, Any]], config: ClusterConfig | None = None) -> ClusterState:
-    """Parse the result of the filter ``discovered`` with the adapter that it names."""
-    stack = stack_named(next((one["stack"] for one in servers if one.get("stack")), None))
-    return stack.read_discovered(servers, config or ClusterConfig())
+def read_cluster(servers: Sequence[Facts], config: ClusterConfig | None = None) -> ClusterState:
+    """Parse the result of :func:`collect` with the adapter that it names."""
+    stack = stack_named(next((server["stack"] for server in servers if server.get("stack")), None))
+    return stack.read(servers, config or ClusterConfig())

@@ -30,7 +30,7 @@
         pgha-hardware: "{{ __common_agent_hardware }}"
   vars:
     __common_agent_hardware: >-
-      {{ hostvars[__common_agent_server]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.hardware | default('') }}
+      {{ hostvars[__common_agent_server]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.report.agent.hardware | default('') }}
   loop: "{{ pgha_topology.database }}"
   loop_control:
     loop_var: __common_agent_server

@@ -56,16 +56,16 @@ __common_agent_relay_ports:
     ports: ["{{ __common_agent_relay | last }}"]
     sources: "{{ pgha_topology.database_addresses }}"
 
-# The state that the local pgha-agent reported during `discover`.
-__common_agent_local_state: "{{ __common_agent_discovered.crm.itself[inventory_hostname] | default({}) }}"
+# What the local pgha-agent reported during `discover`: a ManagerReport.
+__common_agent_report: "{{ __common_agent_discovered.crm.report | default({}) }}"
 __common_agent_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
 __common_agent_first_primary: "{{ __common_agent_action in ['initialise', 'adopt'] }}"
 __common_agent_was_down: >-
-  {{ pgha_data_plan.actions.values() | unique | list == ['keep'] and not __common_agent_discovered.crm.promoted | default([])
+  {{ pgha_data_plan.actions.values() | unique | list == ['keep'] and not __common_agent_report.members | default([]) | selectattr('promoted') | list
   and __common_agent_discovered.postgres.role | default('') != 'primary' }}
 __common_agent_is_primary: >-
   {{ inventory_hostname in __common_agent_recovered.promoted if __common_agent_recovered.promoted | default([])
-  else __common_agent_first_primary | bool or __common_agent_local_state['pgha-role'] | default('') == 'primary' }}
+  else __common_agent_first_primary | bool or __common_agent_report.own.claims_primary | default(false) }}
 
 # A playbook of the collection has registered it. See docs/stack-operations.md.
 pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]

@@ -25,7 +25,7 @@
   pgha.cluster._node:
     call: patroni.waiting.wait
     with: {until: configured}
-  when: stack_patroni_discovered.crm.cluster_running and not ansible_check_mode
+  when: stack_patroni_discovered.crm.report.running | default(false) and not ansible_check_mode
 
 - name: Reload the changed files
   ansible.builtin.meta: flush_handlers

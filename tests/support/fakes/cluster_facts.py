@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import 
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.service import DataDirectory, Role, ServiceState
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_discovered, stack_named
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_cluster, stack_named
 from ansible_collections.pgha.cluster.plugins.module_utils.status import text
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
@@ -27,7 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.status.report import 
 
 @dataclass(frozen=True)
 class Answer:
-    """One element of the result of the filter ``observed``."""
+    """One element of the result of ``collect``."""
 
     name: str
     reached: bool
@@ -65,7 +65,7 @@ def observe(servers: Iterable[Answer], expected: Expected) -> ClusterState:
         expected.accept_split_brain,
         expected.command,
     )
-    return stack_named(expected.stack).read_observed([vars(one) for one in servers], config)
+    return stack_named(expected.stack).read([vars(one) for one in servers], config)
 
 
 class Rendered(dict[str, Any]):
@@ -97,9 +97,40 @@ def on_topic(topic: Topic, servers: Iterable[Answer], expected: Expected) -> Mes
     return Messages(findings.problems(found), findings.actions(found), findings.warnings(found))
 
 
+def _crm(nodes: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the result of ``crm_info`` that says this about the nodes."""
+    states = {name: "online" for node in nodes for name in node.get("beside", ())}
+    states |= {node["name"]: node["member"] for node in nodes if node.get("member", "unknown") != "unknown"}
+    failures = [(node["name"], *text.split(": ", 1)) for node in nodes for text in node.get("failures", ())]
+    return {
+        "cluster_running": True,
+        "with_quorum": any(node.get("quorum") for node in nodes),
+        "window": next((node["window"] for node in nodes if node.get("window")), ""),
+        "nodes": [
+            {"name": name, "online": state in ("online", "standby", "maintenance"), state: True}
+            for name, state in states.items()
+        ],
+        "node_attributes": {node["name"]: node.get("attributes", {}) for node in nodes},
+        "failures": [
+            {"node": name, "resource": "postgresql", "task": task, "reason": reason} for name, task, reason in failures
+        ],
+    }
+
+
+def reported(nodes: Iterable[Mapping[str, Any]], **common: Any) -> list[dict[str, Any]]:
+    """Return entries as ``collect`` does, after setting some keys on all of them.
+
+    An entry without ``crm`` gets Pacemaker's report, made from the keys ``member``, ``attributes``, ``failures``,
+    ``resources``, ``beside`` (further members), ``quorum`` and ``window``.
+    """
+    entries = [{**node, **common} for node in nodes]
+    crm = _crm(entries)
+    return [{"crm": crm | {"configured_resources": entry.get("resources", [])}, **entry} for entry in entries]
+
+
 def discover(found: Iterable[Mapping[str, Any]], mode: str = "sync", **common: Any) -> ClusterState:
-    """Parse entries of the filter ``discovered``, after setting some keys on all of them."""
-    return read_discovered([{**one, **common} for one in found], ClusterConfig("orders", Mode(mode)))
+    """Parse the entries that :func:`reported` returns."""
+    return read_cluster(reported(found, **common), ClusterConfig("orders", Mode(mode)))
 
 
 def node_state(

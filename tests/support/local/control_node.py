@@ -32,7 +32,7 @@ def report(directory: Path, own: str) -> dict[str, Any]:
             name, state, True, not standby, True, model.Admission.VERIFIED, model.Commits.ALL, streaming=standby
         )
     found = load("model.report").ManagerReport(members[own], True, True, members=tuple(members.values()))
-    return load("stacks.crm_keys").crm_keys(found)
+    return {"report": found.as_data()}
 
 
 def main(directory: Path, name: str, arguments: list[str]) -> int:

@@ -14,6 +14,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology im
     observed_of,
     servers_of,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Membership, Votes
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_cluster
 
 
 def test_servers_keeps_what_the_operator_wrote() -> None:
@@ -55,35 +57,23 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
         "n2": {"stack_pacemaker_discovered": {"crm": answering}},
         "n3": {},
     }
-    found = discovered_of(hostvars, ["n1", "n2", "n3"], "pacemaker")
-    assert found[0] == {
-        "name": "n1",
-        "stack": "pacemaker",
-        **said,
-        "version": "15",
-        "disk": {},
-        "attributes": {"pgha-data": "ready"},
-        "member": "online",
-        "beside": [],
-        "quorum": True,
-        "votes": {"expected": 4, "total": 3},
-        "window": "10:00",
-        "resting": False,
-        "failures": ["monitor: timeout", "start: not mounted"],
-        "updates": False,
-        "resources": ["disk"],
-    }
-    assert found[1]["failures"] == []
-    assert discovered_of(hostvars, ["n1", "n2"], "pacemaker")[0]["beside"] == ["n3"]
-    assert found[2]["member"] == "unclean"
-    assert (found[2]["postgres"], found[2]["attributes"]) == ({}, {})
+    cluster = read_cluster(discovered_of(hostvars, ["n1", "n2", "n3"], "pacemaker"))
+    manager, (n1, n2, n3) = cluster.manager, cluster.nodes
+    assert (cluster.stack, n1.name, n1.is_primary, n1.disk) == ("pacemaker", "n1", True, None)
+    assert (n1.settings.wanted, n1.package_version, n1.updates_available) == ({"max_connections": 200}, "15", False)
+    assert (n1.member.verified, n1.member.online) == (True, True)
+    assert (n1.member.failures, n2.member.failures) == (("monitor: timeout", "start: not mounted"), ())
+    assert (manager.quorum, manager.votes, manager.unlisted, manager.resources) == (True, Votes(4, 3), (), ("disk",))
+    assert (manager.maintenance_until, manager.maintenance) == ("10:00", False)
+    assert read_cluster(discovered_of(hostvars, ["n1", "n2"], "pacemaker")).manager.unlisted == ("n3",)
+    assert (n3.member.membership, n3.reached, n3.member.has_record) == (Membership.LOST, False, False)
 
 
 def test_a_node_without_a_result_is_unreachable() -> None:
-    seen = {"server": {"addresses": ["10.0.0.11"]}}
+    seen = {"server": {"postgres": {"role": "none"}, "addresses": ["10.0.0.11"]}}
     hostvars = {"n1": {"stack_pacemaker_observed": seen}, "n2": {"stack_pacemaker_observed": {"unreachable": True}}}
-    found = observed_of(hostvars, ["n1", "n2"], "pacemaker")
-    assert [(one["name"], one["reached"], one["addresses"]) for one in found] == [
+    cluster = read_cluster(observed_of(hostvars, ["n1", "n2"], "pacemaker"))
+    assert [(node.name, node.reached, list(node.addresses)) for node in cluster.nodes] == [
         ("n1", True, ["10.0.0.11"]),
         ("n2", False, []),
     ]

@@ -16,7 +16,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.report import ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import gather
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 LINKS = [
@@ -58,7 +57,7 @@ def look(**asked: Any) -> dict[str, Any]:
 def test_only_requested_facts_are_returned() -> None:
     assert look() == {
         "postgres": {},
-        "crm": crm_keys(ManagerReport(Member("n1"))),
+        "crm": {"report": ManagerReport(Member("n1")).as_data()},
         "addresses": ["10.0.0.11", "fe80::1"],
     }
 

@@ -4,7 +4,7 @@
 import json
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text import html
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_observed
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import config_of, read_cluster
 from ansible_collections.pgha.cluster.plugins.module_utils.status.html import as_html
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 from ansible_collections.pgha.cluster.tests.support.local import browser
@@ -15,7 +15,7 @@ def test_a_degraded_cluster_on_a_narrow_screen(tmp_path):
     given = json.loads((PROJECT / "tests/fixtures/status/pacemaker.json").read_text())
     given["servers"][0]["postgres"]["restart_pending"] = ["<script>alert(1)</script>"]
     given["servers"][1]["reached"] = False
-    page = as_html(assess(read_observed(given["servers"], given["expected"])), "noon")
+    page = as_html(assess(read_cluster(given["servers"], config_of(given["expected"]))), "noon")
     (tmp_path / "status.html").write_text(page, encoding="utf-8")
     text = browser.shown(tmp_path / "status.html", 500)["text"]
     assert all(one in text for one in ("DEGRADED", "What to do", "<script>alert(1)</script>")), text

@@ -11,6 +11,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.control import commands, operations, service, switchover
 from ansible_collections.pgha.cluster.plugins.module_utils.control.channel import Channel, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.node.cli import parser
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import crm_of, view_of
+from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import PRIMARY
 
 SETTINGS = Settings("n1", "key", 0, {"n1": []}, {}, {"stack": "vote", "mode": "sync"}, [], {})
 
@@ -67,3 +69,8 @@ def test_a_standby_cluster_is_refused():
 def test_without_a_port_the_command_says_so():
     with pytest.raises(PghaError, match="pgha_control_port is 0"):
         commands.switchover(parser().parse_args(["switchover", "--yes"]), SETTINGS)
+
+
+def test_a_peer_of_the_previous_release_gets_the_keys_that_it_reads(monkeypatch):
+    monkeypatch.setattr(switchover, "gather", lambda *_arguments: {"postgres": {}, "crm": crm_of(PRIMARY)})
+    assert switchover.facts(SETTINGS)["crm"] == crm_of(PRIMARY) | view_of(PRIMARY)

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import plan_failover
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_discovered
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_cluster
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import reported
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
@@ -23,7 +24,7 @@ def check(target: str, **options: Any) -> dict[str, Any]:
         }
         for name, record in (("n1", "LATEST"), ("n2", "DISCONNECT"))
     ]
-    return run_call("operations.failover.check", {"target": target, "servers": servers, **options})
+    return run_call("operations.failover.check", {"target": target, "servers": reported(servers), **options})
 
 
 def test_the_last_primary_may_be_promoted() -> None:
@@ -45,7 +46,7 @@ def test_a_loss_is_refused_until_it_is_accepted_by_name() -> None:
 def test_only_the_operators_word_replaces_the_proof_that_an_unreachable_peer_is_off():
     attributes = {"pgha-current": "yes", "postgresql-data-status": "LATEST"}
     own = {"name": "n1", "postgres": {"role": "stopped"}, "attributes": attributes, "member": "online", "quorum": True}
-    cluster = read_discovered([own, {"name": "n2", "member": "unclean"}])
+    cluster = read_cluster(reported([own, {"name": "n2", "member": "unclean"}]))
     with pytest.raises(PghaError, match="not confirmed to be off") as refused:
         plan_failover(cluster, "n1", "", on_node=True)
     assert refused.value.next_step.endswith("--accept-loss n1")

@@ -188,9 +188,7 @@ def test_removing(situation: ClusterState, value: Value, codes: list[str]) -> No
 def test_a_removal_names_the_kept_data_directory(postgres: dict[str, Any], kept: str, monkeypatch) -> None:
     (target,) = discover([{"name": "n3", "postgres": postgres, "member": "offline"}]).nodes
     cluster = now(N1, N2, N3)
-    monkeypatch.setattr(
-        remove_standby, "read_discovered", lambda *_: replace(cluster, nodes=(*cluster.nodes[:2], target))
-    )
+    monkeypatch.setattr(remove_standby, "read_cluster", lambda *_: replace(cluster, nodes=(*cluster.nodes[:2], target)))
     result = remove_standby.check([], "n3", witness="w", fenced=sorted(FENCED), accept_split_brain=False)
     assert (result["kept"], result["lines"][-1]) == (kept, f"n3 leaves the cluster. {kept}")
 
@@ -287,3 +285,7 @@ def test_a_replacement_machine_is_joining(member: str, role: str, joins: bool) -
     ]
     assert joining(discover(servers)) == (["n1"] if joins else [])
     assert joining(discover([{**one, "stack": "drbd"} for one in servers])) == []
+
+
+def test_no_node_joins_the_cluster_that_the_packages_have_started() -> None:
+    assert joining(discover([{"name": "n1", "beside": ["node1"]}, {"name": "n2"}])) == []

@@ -5,6 +5,7 @@
 
 from typing import Any
 
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import reported
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 IN_SERVICE = {"pgha-data": "ready", "postgresql-status": "HS:sync"}
@@ -14,7 +15,7 @@ PRIMARY = {"name": "n2", "postgres": {"role": "primary"}, "attributes": {"postgr
 def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
     return run_call(
         "operations.rebuild_standby.check",
-        {"target": target, "servers": [{"name": "n1", "member": "online", **n1}, PRIMARY], **more},
+        {"target": target, "servers": reported([{"name": "n1", "member": "online", **n1}, PRIMARY]), **more},
     )
 
 

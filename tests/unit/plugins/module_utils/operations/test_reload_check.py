@@ -6,6 +6,7 @@
 import json
 from typing import Any
 
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import reported
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
@@ -13,7 +14,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 def check(**n2: Any) -> dict[str, Any]:
     postgres = {"role": "primary", "running": True}
     n1 = {"name": "n1", "postgres": postgres, "attributes": {"pgha-data": "ready"}}
-    return run_call("operations.reload.check", {"servers": [n1, {"name": "n2", **n2}]})
+    return run_call("operations.reload.check", {"servers": reported([n1, {"name": "n2", **n2}])})
 
 
 def report(*pending: str) -> list[str]:

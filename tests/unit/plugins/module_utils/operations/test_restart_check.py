@@ -6,6 +6,7 @@
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import reported
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
@@ -23,7 +24,7 @@ def check(waiting: bool = True, sync_state: str = "sync", age: float = 0.0, **op
         {"name": "n1", "postgres": primary, **both},
         {"name": "n2", "postgres": {"role": "standby", "timeline": 2, "streaming": True, **pending}, **both},
     ]
-    return run_call("operations.rolling_restart.check", {"servers": servers, **options})
+    return run_call("operations.rolling_restart.check", {"servers": reported(servers), **options})
 
 
 def test_the_order_is_returned() -> None:

@@ -5,6 +5,7 @@
 
 from typing import Any
 
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import reported
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
 
@@ -21,7 +22,7 @@ def check(target: str = "", sync_state: str = "sync", age: float = 0.0, **option
         {"name": "n1", "postgres": primary, **both},
         {"name": "n2", "postgres": {"role": "standby", "timeline": 2, "streaming": True}, **both},
     ]
-    return run_call("operations.switchover.check", {"target": target, "servers": servers, **options})
+    return run_call("operations.switchover.check", {"target": target, "servers": reported(servers), **options})
 
 
 def test_the_standby_is_found() -> None:

@@ -43,7 +43,7 @@ def pair(active: dict[str, Any] | None = None, passive: dict[str, Any] | None = 
 
 
 def verdict(found: list[dict[str, Any]]) -> tuple[Value, set[str]]:
-    made = switchover_verdict(discover(with_disk_roles(found), "sync"), "n2", ())
+    made = switchover_verdict(discover(found, "sync"), "n2", ())
     return made.value, {reason.code for reason in made.reasons}
 
 
@@ -65,7 +65,7 @@ def test_a_failover_waits_for_the_disk_and_checks_its_state(
 ) -> None:
     found = pair(passive=passive)
     found[0] |= {"postgres": {}, "disk": {}, "member": "offline"}
-    servers = discover(with_disk_roles(found))
+    servers = discover(found)
     made = failover_verdict(servers, "n2", accepted)
     said = {reason.code for reason in made.reasons} & code.keys()
     assert said == {list(code)[-1 if accepted else 0]}
@@ -134,9 +134,9 @@ def test_a_node_whose_disk_is_down_is_not_a_standby() -> None:
 
 
 def test_a_rebuild_chooses_the_disk_that_is_not_replicating() -> None:
-    assert chosen(discover(with_disk_roles(pair())), "") == []
+    assert chosen(discover(pair()), "") == []
     apart = pair(disk("Primary", connection="StandAlone"), disk("Secondary", connection="StandAlone"))
-    assert chosen(discover(with_disk_roles(apart)), "") == ["n2"]
+    assert chosen(discover(apart), "") == ["n2"]
 
 
 @given(st.sampled_from(CONNECTIONS), st.sampled_from(DISK_STATES), st.sampled_from(DISK_STATES), st.booleans())
@@ -153,8 +153,8 @@ def test_only_an_up_to_date_disk_is_complete() -> None:
     assert [state for state in DISK_STATES if read_disk("n1", disk("Secondary", disk=state)).has_all_commits()] == [
         "UpToDate"
     ]
-    told = with_disk_roles(pair(None, disk("Secondary", disk="Consistent")))
-    assert [one["attributes"]["postgresql-data-status"] for one in told] == ["LATEST", ""]
+    cluster = discover(pair(None, disk("Secondary", disk="Consistent")))
+    assert [node.disk_status for node in cluster.nodes] == ["LATEST", ""]
 
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset(), False, "play ")

@@ -5,14 +5,13 @@
 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.model.config import ClusterConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import collect, read_cluster
 from ansible_collections.pgha.cluster.plugins.module_utils.status import manager
 
 
 def findings(**seen):
-    stack = stack_named("vote")
-    servers = stack.observed({name: {"crm": {"etcd": one}} for name, one in seen.items()})
-    return list(manager.findings(stack.read_observed(servers, ClusterConfig("shop"))))
+    servers = collect("vote", {name: {"crm": {"etcd": one}} for name, one in seen.items()})
+    return list(manager.findings(read_cluster(servers, ClusterConfig("shop"))))
 
 
 def test_a_member_is_down_if_no_node_finds_it_in_a_quorum():

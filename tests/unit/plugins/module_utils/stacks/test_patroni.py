@@ -11,8 +11,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_sta
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni import settings
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.report import report_of, streaming_from
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.patroni import PatroniStack
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import collect
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 
 NODES = ("db-1", "db-2", "db-3")
@@ -32,11 +32,10 @@ def answers(roles, *, up=NODES, down=(), configuration=None):
     for name in up:
         gateway = Gateway(name, dict.fromkeys(NODES, ""), 8009, {}, 2281, "", "", "")
         leads = "leader" in roles.values()
-        crm = crm_keys(
-            report_of(
-                gateway, {"state": "running"}, cluster_of(roles), streaming_from(leader if leads else {}), verified=True
-            )
+        report = report_of(
+            gateway, {"state": "running"}, cluster_of(roles), streaming_from(leader if leads else {}), verified=True
         )
+        crm = {"report": report.as_data()}
         crm["zookeeper"] = {one: one not in down for one in ("db-1", "db-2", "v1")}
         crm["configuration"] = configuration or {"synchronous_mode": True}
         role = "primary" if roles.get(name) == "leader" else "standby"
@@ -46,11 +45,7 @@ def answers(roles, *, up=NODES, down=(), configuration=None):
 
 
 def observed(roles, **given):
-    return STACK.read_observed(STACK.observed(answers(roles, **given)), ClusterConfig())
-
-
-def discovered(roles, **given):
-    return STACK.read_discovered(STACK.discovered(answers(roles, **given)), ClusterConfig())
+    return STACK.read(collect("patroni", answers(roles, **given)), ClusterConfig())
 
 
 def blocking(verdict):
@@ -64,28 +59,25 @@ def test_only_the_leader_and_the_recorded_standby_have_every_commit():
 
 
 def test_the_slots_of_the_members_are_not_taken_for_the_users():
-    for cluster in (observed(HEALTHY), discovered(HEALTHY)):
-        assert {slot.name: slot.managed for slot in cluster.primary.replication.slots} == {
-            "db_2": True,
-            "warehouse": False,
-        }
+    slots = observed(HEALTHY).primary.replication.slots
+    assert {slot.name: slot.managed for slot in slots} == {"db_2": True, "warehouse": False}
 
 
 def test_without_zookeeper_a_silent_node_is_not_taken_for_demoted():
-    cluster = discovered({}, up=["db-2"])
+    cluster = observed({}, up=["db-2"])
     assert cluster.node("db-1").member.membership is Membership.PENDING
     assert {"not_proven_off", "no_quorum"} <= blocking(failover_verdict(cluster, "db-2", "db-2"))
 
 
 def test_a_standby_that_was_not_synchronous_is_promoted_only_with_accepted_loss():
-    cluster = discovered({"db-3": "replica"}, up=["db-3"])
+    cluster = observed({"db-3": "replica"}, up=["db-3"])
     assert blocking(failover_verdict(cluster, "db-3", "")) == {"may_lose_commits"}
     assert not failover_verdict(cluster, "db-3", "db-3").blocks
 
 
 @pytest.mark.parametrize(("target", "codes"), [("db-2", {"needed"}), ("db-3", set())])
 def test_only_a_node_without_zookeeper_can_be_removed(target, codes):
-    assert blocking(remove_verdict(discovered(HEALTHY), target)) == codes
+    assert blocking(remove_verdict(observed(HEALTHY), target)) == codes
 
 
 @pytest.mark.parametrize(

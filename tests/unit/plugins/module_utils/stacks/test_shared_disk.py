@@ -53,7 +53,7 @@ def pair(passive: DiskView = PASSIVE, active: DiskView = ACTIVE, member: str = "
 def test_the_service_moves_only_to_a_node_that_sees_the_same_disk(
     found: list[dict[str, Any]], value: Value, code: str
 ) -> None:
-    now = discover(with_disk_roles(found), "sync")
+    now = discover(found, "sync")
     made = switchover_verdict(now, "n2", ())
     assert made.value is value
     assert code in {reason.code for reason in made.reasons}
@@ -78,7 +78,7 @@ def down(passive: DiskView = PASSIVE, member: str = "offline") -> list[dict[str,
     ],
 )
 def test_a_failover_requires_fencing_and_the_disk(found: list[dict[str, Any]], value: Value, code: str) -> None:
-    servers = discover(with_disk_roles(found))
+    servers = discover(found)
     made = failover_verdict(servers, "n2", "")
     assert made.value is value
     assert code in {reason.code for reason in made.reasons}

@@ -65,7 +65,7 @@ def pair(passive: str = "stopped") -> list[dict[str, Any]]:
 
 
 def test_the_node_that_sees_the_disk_may_take_the_unit_over() -> None:
-    assert choose(discover(with_disk_roles(pair()), "sync")) == "n2"
+    assert choose(discover(pair(), "sync")) == "n2"
 
 
 def test_a_node_with_an_unmanaged_unit_may_not_take_over() -> None:

@@ -6,7 +6,7 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import crm_of
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import EXPECTED as AGENTS
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import (
@@ -28,7 +28,7 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.tes
 
 def test_unreachable_ping_targets_are_reported_before_they_are_needed() -> None:
     """The cluster looks healthy, but no node would take over."""
-    apart = [replace(N1, crm=view_of({**PRIMARY, "reach": False})), replace(N2, crm=view_of(STANDBY))]
+    apart = [replace(N1, crm=crm_of({**PRIMARY, "reach": False})), replace(N2, crm=crm_of(STANDBY))]
     report = status(apart, AGENTS)
     assert "none of pgha_ping_targets is reachable from n1" in str(report["problems"])
     assert "pgha_ping_targets" not in str(status([N1, N2], AGENTS)["problems"])
@@ -59,6 +59,6 @@ def test_a_standby_that_is_not_streaming_gets_advice(slot: str, advised: str) ->
 def test_a_primary_may_be_released_from_a_standby_lost_with_its_fence_device() -> None:
     """The primary lacks nothing. On a standby the same command would promote it, whatever it lacks."""
     silent = {"fresh": False, "silent_for": 9.0, "heard": None}
-    lost = view_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
+    lost = crm_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
     alone = status([replace(N1, crm=lost), gone("n2")], AGENTS)
     assert "yourself that n2 is off, on n1: pgha failover --peer-is-off" in str(alone["next"])

@@ -21,8 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot i
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.verdict import with_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.report import report_of
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import collect, stack_named
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
@@ -100,7 +99,7 @@ def agent(cluster, name):
         fence_device=cluster.fence_device if name == "n2" else "ok",
         peer_state={"fresh": True, "heard": states[peer]},
     )
-    return crm_keys(facts.view_of(status)), agent_view.view_of(status)
+    return {"report": facts.view_of(status).as_data()}, agent_view.view_of(status)
 
 
 def patroni(cluster, name):
@@ -112,7 +111,7 @@ def patroni(cluster, name):
     gateway = Gateway(name, dict.fromkeys(NODES, ""), 8009, {}, 2281, "", "", "")
     own = {"state": "running", "role": "primary" if name == "n1" else "replica"}
     view = patroni_view.view_of(gateway, own, store, mode="sync", leads=name == "n1", etcd={})
-    return crm_keys(report_of(gateway, own, store, {"n2"}, verified=True)), view
+    return {"report": report_of(gateway, own, store, {"n2"}, verified=True).as_data()}, view
 
 
 MANAGERS = {"pacemaker": pacemaker, "drbd": pacemaker, "keepalived": agent, "vote": agent, "patroni": patroni}
@@ -151,7 +150,7 @@ def playbook(cluster):
             disk("Secondary", disk=passive),
         )
     stack = stack_named(cluster.stack)
-    return as_json(assess(stack.read_observed(stack.observed(answers), ClusterConfig(fenced=frozenset(NODES)))))
+    return as_json(assess(stack.read(collect(stack.name, answers), ClusterConfig(fenced=frozenset(NODES)))))
 
 
 @pytest.fixture(name="interfaces")

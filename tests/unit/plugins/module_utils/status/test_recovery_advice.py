@@ -16,7 +16,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.attributes i
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_extent import Extent
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
 from ansible_collections.pgha.cluster.plugins.module_utils.status.primary import fallback_action
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, discover, observe, status
@@ -179,7 +178,7 @@ def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first(
     servers = [found("n1", replace(OLD, last_commit=Lsn(400))), found("n2", NEW)]
     former = Member("n1", Membership.ONLINE, connected=True, admission=Admission.VERIFIED, claims_primary=True)
     members = (former, Member("n2", Membership.ONLINE, connected=True))
-    view = crm_keys(ManagerReport(former, running=True, quorum=True, members=members, agent=AgentState()))
+    view = {"report": ManagerReport(former, running=True, quorum=True, members=members, agent=AgentState()).as_data()}
     seen = [Answer(one["name"], True, one["postgres"], view, {}, ()) for one in servers]
     report = status(seen, replace(EXPECTED, stack="vote"))
     (step,) = (one for one in report["next"] if "failover.yml" in one)

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
-from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import crm_of
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
@@ -173,7 +173,7 @@ def test_a_node_that_reaches_no_ping_target_is_reported(attribute: str, value: s
     view["node_attributes"] = {"n1": {attribute: value}}
     expected = EXPECTED
     if attribute == "reach":
-        view, expected = view_of(some_status(reach=False)), replace(EXPECTED, stack="vote")
+        view, expected = crm_of(some_status(reach=False)), replace(EXPECTED, stack="vote")
     told = str(status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)["problems"])
     assert ("none of pgha_ping_targets is reachable from n1" in told) is bool(effect)
     assert effect in told

@@ -31,7 +31,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 def healthy() -> ClusterState:
     captured = json.loads((PROJECT / "tests/fixtures/status/pacemaker.json").read_text())
     config = ClusterConfig(witness="v1", fenced=frozenset(captured["expected"]["fenced"]))
-    return STACKS["pacemaker"].read_observed(captured["servers"], config)
+    return STACKS["pacemaker"].read(captured["servers"], config)
 
 
 def on_primary(cluster: ClusterState, **parts: dict) -> ClusterState:

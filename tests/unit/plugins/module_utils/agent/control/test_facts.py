@@ -15,7 +15,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover i
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import best_report, membership
-from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import EMPTY, stopped, view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import (
+    EMPTY,
+    crm_of,
+    crm_of_stopped,
+    stopped,
+    view_of,
+)
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, discover, status
 
 HEARD = {
@@ -166,11 +172,11 @@ def hostvars(*views: dict[str, Any]) -> dict[str, Any]:
 
 
 def test_a_node_is_the_authority_on_its_own_data() -> None:
-    stale = view_of({**PRIMARY, "peer_state": {"fresh": True, "heard": {**HEARD["n1"], "role": "out"}}})
-    found = discovered_of(hostvars(stale, view_of(STANDBY)), ["n1", "n2"], "keepalived")
+    stale = crm_of({**PRIMARY, "peer_state": {"fresh": True, "heard": {**HEARD["n1"], "role": "out"}}})
+    found = discovered_of(hostvars(stale, crm_of(STANDBY)), ["n1", "n2"], "keepalived")
     assert discover(found).node("n2").member.verified
-    down = stopped("n2", {"reign": 3, "role": "standby"}, {}, "")
-    found = discovered_of(hostvars(stopped("n1", {}, {}, ""), down), ["n1", "n2"], "keepalived")
+    down = crm_of_stopped("n2", {"reign": 3, "role": "standby"}, {}, "")
+    found = discovered_of(hostvars(crm_of_stopped("n1", {}, {}, ""), down), ["n1", "n2"], "keepalived")
     members = [node.member for node in discover(found).nodes]
     assert [(one.verified, one.claims_primary) for one in members] == [(False, False), (True, False)]
 
@@ -182,8 +188,8 @@ def test_the_typed_report_survives_the_way_to_the_controller() -> None:
 
 
 def test_a_peer_of_the_previous_release_sends_only_the_keys_of_pacemaker() -> None:
-    old = [{key: value for key, value in view_of(one).items() if key != "report"} for one in (PRIMARY, STANDBY)]
-    for views in (old, [old[0], view_of(STANDBY)], [view_of(PRIMARY), old[1]]):
+    old = [view_of(one) for one in (PRIMARY, STANDBY)]
+    for views in (old, [old[0], crm_of(STANDBY)], [crm_of(PRIMARY), old[1]]):
         cluster = discover(discovered_of(hostvars(*views), ["n1", "n2"], "keepalived"))
         assert [(node.member.online, node.member.has_all_commits) for node in cluster.nodes] == [(True, True)] * 2
 
@@ -204,12 +210,12 @@ N1 = Answer(
     "n1",
     True,
     {"role": "primary", "timeline": 1, "replicas": [REPLICA]},
-    view_of(PRIMARY),
+    crm_of(PRIMARY),
     {"n2": SAFE},
     ("10.0.0.100",),
 )
 N2 = Answer(
-    "n2", True, {"role": "standby", "timeline": 1, "streaming": True}, view_of(STANDBY), {"n1": SAFE}, ("10.0.0.101",)
+    "n2", True, {"role": "standby", "timeline": 1, "streaming": True}, crm_of(STANDBY), {"n1": SAFE}, ("10.0.0.101",)
 )
 
 
@@ -229,14 +235,14 @@ def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
 @pytest.mark.parametrize(
     ("view", "problem", "step"),
     [
-        ({"cluster_running": False}, "pgha-agent is not running on n2", "on n2: systemctl start pgha-agent"),
-        (view_of({**STANDBY, "paused": True}), "n2 is in maintenance mode", "on n2: pgha resume"),
+        (crm_of_stopped("n2", {}, {}, ""), "pgha-agent is not running on n2", "on n2: systemctl start pgha-agent"),
+        (crm_of({**STANDBY, "paused": True}), "n2 is in maintenance mode", "on n2: pgha resume"),
     ],
 )
 def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str) -> None:
     # The primary learns of the pause from the heartbeat.
-    paused = {"fresh": True, "heard": {**HEARD["n1"], "paused": bool(view["cluster_running"])}}
-    first = Answer(**{**vars(N1), "crm": view_of({**PRIMARY, "peer_state": paused})})
+    paused = {"fresh": True, "heard": {**HEARD["n1"], "paused": view["report"]["running"]}}
+    first = Answer(**{**vars(N1), "crm": crm_of({**PRIMARY, "peer_state": paused})})
     report = status([first, Answer(**{**vars(N2), "crm": view})], EXPECTED)
     assert problem in report["problems"]
     assert step in report["next"]
@@ -244,7 +250,7 @@ def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str)
 
 
 def test_a_lost_primary_is_confirmed_with_the_agent_command() -> None:
-    lost = view_of({**STANDBY, "follows": False, "fenced": "failed", "peer_state": SILENT})
+    lost = crm_of({**STANDBY, "follows": False, "fenced": "failed", "peer_state": SILENT})
     servers = [Answer("n1", False, {}, {}, {}, ()), Answer(**{**vars(N2), "crm": lost})]
     report = status(servers, EXPECTED)
     assert "n1 is lost and not confirmed to be off: its fencing failed" in str(report["problems"])
@@ -259,7 +265,7 @@ def test_a_lost_primary_is_confirmed_with_the_agent_command() -> None:
 
 def test_a_rebooted_primary_reports_what_it_waits_for() -> None:
     decision = {"action": "nothing", "reason": "returned", "text": "only the other one can say what came after"}
-    view = view_of({**PRIMARY, "postgres": "stopped", "waits": False, "decision": decision, "peer_state": SILENT})
+    view = crm_of({**PRIMARY, "postgres": "stopped", "waits": False, "decision": decision, "peer_state": SILENT})
     server = Answer("n1", True, {"role": "stopped"}, view, {}, ())
     report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
     assert "PostgreSQL is not running on n1: only the other one can say what came after" in report["problems"]
@@ -270,9 +276,9 @@ def test_a_rebooted_primary_reports_what_it_waits_for() -> None:
 
 
 def test_a_switchover_finds_its_standby_in_strict_mode_too() -> None:
-    found = discovered_of(hostvars(view_of(PRIMARY), view_of(STANDBY)), ["n1", "n2"], "keepalived")
+    found = discovered_of(hostvars(crm_of(PRIMARY), crm_of(STANDBY)), ["n1", "n2"], "keepalived")
     for one, server in zip(found, (N1, N2), strict=True):
-        one["postgres"] = server.postgres
+        one.update(postgres=server.postgres, reached=True)
     for mode in ("sync", "strict"):
         assert choose(discover(found, mode)) == "n2"
     unproven = {**N1.postgres, "replicas": [{**REPLICA, "sync_state": "async"}]}
@@ -282,7 +288,7 @@ def test_a_switchover_finds_its_standby_in_strict_mode_too() -> None:
 
 def test_commits_that_wait_for_the_operator_are_reported_and_can_be_released() -> None:
     decision = {"action": "nothing", "reason": "doubtful", "text": "the standby may have taken over"}
-    view = view_of({**PRIMARY, "decision": decision, "follows": False, "peer_state": SILENT})
+    view = crm_of({**PRIMARY, "decision": decision, "follows": False, "peer_state": SILENT})
     server = Answer(**{**vars(N1), "crm": view, "postgres": {**N1.postgres, "replicas": []}})
     report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
     assert report["state"] == "waiting"
@@ -290,23 +296,23 @@ def test_commits_that_wait_for_the_operator_are_reported_and_can_be_released() -
     assert "failover.yml -e pgha_target=n1" in str(report["next"])
     assert "the cluster retries automatically" not in str(report["next"])
     found = discovered_of(hostvars(view, {}), ["n1", "n2"], "keepalived")
-    found[0]["postgres"] = server.postgres
-    servers = discover(found, quorum=True)
+    found[0].update(postgres=server.postgres, reached=True)
+    servers = discover(found)
     assert failover_verdict(servers, "n1", "").blocks
     assert not failover_verdict(servers, "n1", "n1").blocks
 
 
 def lost_primary(**changed: Any) -> list[dict[str, Any]]:
     """Return the discovery result when only the standby responds, without a witness."""
-    lost = view_of({**STANDBY, **changed, "follows": False, "peer_state": SILENT, "arbiter": "silent"})
+    lost = crm_of({**STANDBY, **changed, "follows": False, "peer_state": SILENT, "arbiter": "silent"})
     found = discovered_of(hostvars({}, lost), ["n1", "n2"], "keepalived")
-    found[1]["postgres"] = {"role": "standby"}
+    found[1].update(postgres={"role": "standby"}, reached=True)
     return found
 
 
 def test_a_failover_advises_the_agent_command() -> None:
     found = lost_primary(fencing=False)
-    verdict = failover_verdict(discover(found, quorum=True), "n2", "")
+    verdict = failover_verdict(discover(found), "n2", "")
     text = " ".join(reason.message for reason in verdict.reasons)
     assert verdict.blocks
     assert "pgha failover" in text
@@ -314,7 +320,7 @@ def test_a_failover_advises_the_agent_command() -> None:
 
 
 def test_a_person_may_decide_without_an_arbiter_where_the_agent_can_have_the_other_server_powered_off() -> None:
-    verdict = failover_verdict(discover(lost_primary(fencing=True), quorum=False), "n2", "")
+    verdict = failover_verdict(discover(lost_primary(fencing=True)), "n2", "")
     assert not verdict.blocks
     assert "fence device confirms that it is off" in " ".join(reason.message for reason in verdict.reasons)
 
@@ -322,4 +328,4 @@ def test_a_person_may_decide_without_an_arbiter_where_the_agent_can_have_the_oth
 def test_the_view_of_a_replaced_primary_that_cannot_write_its_state_does_not_count() -> None:
     old = said("n1", "primary", postgres="stopped", follows=False, peer_state=SILENT, error="No space left on device")
     new = said("n2", "primary", reign=4, waits=False, follows=False, peer_state=SILENT, arbiter="gone")
-    assert best_report([view_of(old), view_of(new)])["promoted"] == ["n2"]
+    assert best_report([crm_of(old), crm_of(new)]) == crm_of(new)
