@@ -8,18 +8,22 @@ Each row is kept in build/bench/busy.jsonl, so a second run on the same commit c
 it is published.
 """
 
+import contextlib
 import os
 import signal
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager
+import tempfile
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.pgha.cluster.tests.bench import recovery, results
 from ansible_collections.pgha.cluster.tests.bench.results import Figure, Run
 from ansible_collections.pgha.cluster.tests.support.clients.application import application_on, must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import releases
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.upgrades import on_the_release
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
@@ -29,26 +33,34 @@ FASTEST = {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "prim
 
 
 class Row(NamedTuple):
-    """An example inventory, and what is added to it."""
+    """An example inventory, and what is added to it.
+
+    :ivar commit: the release of this collection that deploys it, in place of this tree.
+    """
 
     label: str
     example: str
     variables: Mapping[str, Any] = {}
     release: str = ""
+    commit: str = ""
 
 
-ROWS = {
+HEADLINE = {
     "vote": Row("`vote`", "vote"),
     "cloud": Row("`vote` with etcd", "cloud"),
     "pacemaker": Row("`pacemaker`", "pacemaker"),
     "keepalived": Row("`keepalived`", "keepalived"),
     "drbd": Row("`drbd`", "drbd"),
     "patroni": Row("`patroni`", "patroni"),
+}
+ROWS = {
+    **HEADLINE,
+    "vote-0.4.0": Row("`vote`, 0.4.0", "vote", commit=releases.RELEASE_0_4_0),
+    "pacemaker-0.4.0": Row("`pacemaker`, 0.4.0", "pacemaker", commit=releases.RELEASE_0_4_0),
     "patroni-fastest": Row("`patroni`, fastest", "patroni", FASTEST),
     "patroni-etcd": Row("`patroni` on etcd, fastest", "patroni", {**FASTEST, "pgha_etcd": True}, "trixie"),
 }
-HEADLINE = tuple(name for name in ROWS if not name.startswith("patroni-"))
-FAULTS: Mapping[str, Callable[[Cluster], AbstractContextManager[None]]] = {
+FAULTS: Mapping[str, Callable[[Cluster], contextlib.AbstractContextManager[None]]] = {
     "Switchover": lambda cluster: recovery.after(lambda: cluster.playbooks.must("switchover")),
     "PostgreSQL crash": lambda cluster: faults.killed(cluster.primary(), "postgres"),
     "Power cut": lambda cluster: faults.power_cut(cluster.primary()),
@@ -56,10 +68,19 @@ FAULTS: Mapping[str, Callable[[Cluster], AbstractContextManager[None]]] = {
 }
 
 
+@contextlib.contextmanager
+def lab_of(row: Row, release: str) -> Iterator[Cluster]:
+    """Provide empty servers, with the playbooks of the row's tree."""
+    with tempfile.TemporaryDirectory() as directory:
+        tree = releases.export(row.commit, Path(directory)) if row.commit else PROJECT
+        example = Example(row.example, "busy", "10.165", row.release or release, tree=tree)
+        with on_a_lab(example) as cluster, on_the_release(cluster) if row.commit else contextlib.nullcontext():
+            yield cluster
+
+
 def measure(row: Row, release: str, runs: int) -> Iterator[Figure]:
     """Run each fault on a new cluster. A lost commit or damaged data ends the benchmark."""
-    example = Example(row.example, "busy", "10.165", row.release or release)
-    with on_a_lab(example) as cluster, application_on(cluster) as application:
+    with lab_of(row, release) as cluster, application_on(cluster) as application:
         cluster.declare("bench", row.variables)
         must_deploy_and_start(application)
         application.wait_busy()
@@ -80,7 +101,7 @@ def kept(run: Run) -> list[Figure]:
     return figures if stored == run else []
 
 
-def missing(figures: Sequence[Figure], names: Sequence[str], runs: int) -> list[str]:
+def missing(figures: Sequence[Figure], names: Iterable[str], runs: int) -> list[str]:
     """Return the rows that lack this number of runs."""
     measured = [figure.row for figure in figures if figure.table == "outage"]
     return [name for name in names if measured.count(ROWS[name].label) < runs * len(FAULTS)]
