@@ -71,26 +71,29 @@ def explain(settings: Settings, facts: Mapping[str, dict[str, Any]], silent: Map
     agent = read_report(facts[node.name].get("crm", {})).agent
     if agent and agent.decision:
         reasons.append(f"{cluster.advice.manager} has decided: {agent.decision['text']}")
-    findings = status.findings
+    findings = [replace(one, message=one.message.replace(" over SSH", "")) for one in status.findings]
     return {
         "name": node.name,
         "role": node.role.value,
         "primary": primary or None,
         "reasons": reasons,
         "unreachable": dict(silent),
-        "findings": [
-            {"code": finding.code.code, "message": finding.message.replace(" over SSH", "")} for finding in findings
-        ],
+        "cause": findings[0].message if status.cause else None,
+        "findings": [{"code": finding.code.code, "message": finding.message} for finding in findings],
         "next": actions(findings),
     }
 
 
 def lines(answer: Mapping[str, Any]) -> Iterator[str]:
-    """Return that as text."""
+    """Return that as text. While writes are down, it leads with the cause and the one next step."""
+    cause, steps = answer["cause"], answer["next"]
+    if cause:
+        yield from (f"cause: {cause}", f"next: {steps[0]}", "")
     yield f"{answer['name']} (this node): {answer['role']}"
     yield from (f"why: {reason}" for reason in answer["reasons"])
     yield from (f"unknown: {reason}" for reason in answer["unreachable"].values())
-    yield from (f"problem: {text}" for text in dict.fromkeys(finding["message"] for finding in answer["findings"]))
-    yield from (f"next: {step}" for step in answer["next"])
+    messages = dict.fromkeys(finding["message"] for finding in answer["findings"])
+    yield from (f"problem: {text}" for text in messages if text != cause)
+    yield from (f"also: {step}" for step in steps[1:]) if cause else (f"next: {step}" for step in steps)
     if not answer["findings"]:
         yield "Nothing is pending. The status playbook also checks fence devices, settings, certificates and proxies."

@@ -107,6 +107,11 @@ class Code(enum.Enum):
     STANDBY_NOT_STREAMING = (Topic.REPLICATION, _PROBLEM, "A standby is not streaming from the primary.")
     STANDBY_REPLAYING = (Topic.REPLICATION, _PROBLEM, "A standby is replaying its local WAL before it streams.")
     STANDBY_CATCHING_UP = (Topic.REPLICATION, _PROBLEM, "A standby is streaming but has not caught up.")
+    WAL_SENDERS_EXHAUSTED = (
+        Topic.REPLICATION,
+        _PROBLEM,
+        "Other clients have every WAL sender, so a node cannot stream.",
+    )
     REPLAY_LAGGING = (Topic.REPLICATION, _PROBLEM, "WAL replay on a standby is paused, or 5 minutes behind.")
     COMMITS_SLOW = (Topic.REPLICATION, _WARNING, "Commits wait for the standby for over 100 ms on average.")
     WRITES_BLOCKED = (Topic.REPLICATION, _CRITICAL, "Commits on the primary are waiting for a standby that is down.")

@@ -49,10 +49,14 @@ def _cannot_write(cluster: ClusterState, other: NodeState, *, seen_off: bool) ->
     if seen_off:
         return safe("seen_off", f"{name} is unreachable, and you have verified that it is off.")
     if other.member.fenced_before_promotion:
-        return safe(
-            "to_be_proven",
-            f"{name} is unreachable; no node is promoted until its fence device confirms that it is off.",
-        )
+        message = f"{name} is unreachable; no node is promoted until its fence device confirms that it is off."
+        # It may have been repaired since, and only a request makes a node that has rebooted try again.
+        if name in cluster.manager.fencing_failed and (confirm := cluster.advice.confirm_off_without_device):
+            message += (
+                f" Its last attempt has failed. If it cannot be repaired, verify yourself that {name} is off, and then "
+                f"{confirm.format(name=name)}."
+            )
+        return safe("to_be_proven", message)
     advice = cluster.advice
     condition = "" if advice.confirm_off else "if it has none, "
     return unknown(

@@ -57,7 +57,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     problems = state.problems() if all_queried or cluster.primaries else ()
     for one in (*problems, *state.verification_problems()):
         yield replace(one, action=actions.get(one.code, repair))
-    if all_queried:
+    if all(node.reached for node in cluster.nodes):
         yield from _unverified(cluster, state)
 
 
@@ -70,9 +70,12 @@ def _unverified(cluster: ClusterState, state: BackupState) -> Iterator[Finding]:
             yield Finding(Code.BACKUP_NOT_VERIFIED, message)
 
 
-def _latest(state: BackupState) -> str:
+def _latest(cluster: ClusterState, state: BackupState) -> str:
+    """Each node knows only its own verifications."""
+    unread = " and ".join(node.name for node in cluster.nodes if not node.reached)
+    never = f"unknown, because {unread} could not be asked" if unread else "never"
     latest = "none" if state.backup_age is None else f"{state.label}, {age(state.backup_age)} old"
-    return f"{latest}; verified: {'never' if state.verified_age is None else f'{age(state.verified_age)} ago'}"
+    return f"{latest}; verified: {never if state.verified_age is None else f'{age(state.verified_age)} ago'}"
 
 
 def lines(cluster: ClusterState) -> list[str]:
@@ -80,8 +83,8 @@ def lines(cluster: ClusterState) -> list[str]:
     state = state_of(cluster)
     if state is None:
         return []
-    second = [f"second repository: {_latest(state.second)}"] if state.second else []
-    return [f"backup: {_latest(state)}; archive lag: {rounded_size(state.lag_bytes)}", *second]
+    second = [f"second repository: {_latest(cluster, state.second)}"] if state.second else []
+    return [f"backup: {_latest(cluster, state)}; archive lag: {rounded_size(state.lag_bytes)}", *second]
 
 
 def _ages(state: BackupState) -> dict[str, object]:

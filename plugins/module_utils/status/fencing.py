@@ -14,6 +14,7 @@ from ..model.codes import Code, Topic
 from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.manager import Membership
+from .primary import withdraw
 
 _BEST_FIRST = (Value.SAFE, Value.UNKNOWN, Value.UNSAFE)
 
@@ -48,6 +49,12 @@ def cannot_be_fenced(cluster: ClusterState, node: NodeState) -> bool:
     return relies and devices is not None and devices.verdict is not Value.SAFE
 
 
+def _successor(cluster: ClusterState) -> NodeState | None:
+    """Return the standby with every commit, if the operator's word that its peer is off would have it promoted."""
+    ready = (node for node in cluster.nodes if node.is_standby and node.member.online and node.member.has_all_commits)
+    return next(ready, None) if cluster.advice.release_writes and not cluster.config.etcd else None
+
+
 def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -> str:
     advice = cluster.advice
     if primary and cluster.config.mode is Mode.STRICT:
@@ -59,6 +66,8 @@ def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -
     elif name in cluster.config.fenced:
         action = f"repair the fence device of {name}: the cluster retries automatically."
         confirm = advice.confirm_off or (advice.release_writes if primary else "")
+        if not primary and (successor := _successor(cluster)):
+            confirm, primary = advice.release_writes, successor
     else:
         action, confirm = "bring it back.", advice.confirm_off_without_device
     if not confirm:
@@ -82,6 +91,16 @@ def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Fin
             why = f"its fencing {'failed' if name in manager.fencing_failed else 'has not succeeded yet'}"
         message = f"{name} is lost and not confirmed to be off: {why}.{effect}"
         yield Finding(Code.NODE_LOST_UNFENCED, message, _resolve_lost(cluster, name, primary))
+
+
+def revise(cluster: ClusterState, findings: list[Finding], primary: NodeState | None) -> list[Finding]:
+    """Withdraw the advice to run failover.yml where that would only wait for the same fence device."""
+    successor = None if primary else _successor(cluster)
+    if successor is None or not any(one.code is Code.NODE_LOST_UNFENCED for one in findings):
+        return findings
+    if not (cluster.manager.fencing_failed or cluster.manager.fencing_pending):
+        return findings
+    return withdraw(cluster, findings, "failover", [successor.name])
 
 
 def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:

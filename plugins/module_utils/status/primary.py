@@ -79,7 +79,7 @@ def _without(findings: Sequence[Finding], withdrawn: Callable[[str], bool]) -> l
     return [replace(one, action="") if withdrawn(one.action) else one for one in findings]
 
 
-def _withdraw(cluster: ClusterState, findings: Sequence[Finding], playbook: str, names: Iterable[str]) -> list[Finding]:
+def withdraw(cluster: ClusterState, findings: Sequence[Finding], playbook: str, names: Iterable[str]) -> list[Finding]:
     """Remove the actions that run a playbook for one of these nodes."""
     commands = [re.escape(cluster.config.play(playbook, name)) + r"(?![\w.-])" for name in names]
     return _without(findings, lambda action: any(re.search(command, action) for command in commands))
@@ -113,7 +113,7 @@ def _name_newest(cluster: ClusterState, findings: list[Finding], copies: Sequenc
             'decide whose commits to keep (docs/runbooks/failover.md, "The nodes have diverged"), then: '
             f"{config.play('failover', '<node>')} -e pgha_accept_loss=<node>",
         )
-        return [*_withdraw(cluster, findings, "failover", (node.name for node in cluster.nodes)), diverged]
+        return [*withdraw(cluster, findings, "failover", (node.name for node in cluster.nodes)), diverged]
     unread = [node for node in cluster.nodes if node.copy is None]
     unknown = [
         node.name
@@ -121,7 +121,7 @@ def _name_newest(cluster: ClusterState, findings: list[Finding], copies: Sequenc
         if node.role is not Role.NO_DATA and node.service.condition is not Condition.REWIND_INTERRUPTED
     ]
     if unknown:
-        kept = _withdraw(
+        kept = withdraw(
             cluster, findings, "failover", (one.name for one in copies if one is not best and lacks(one, best))
         )
         message = (
@@ -130,7 +130,7 @@ def _name_newest(cluster: ClusterState, findings: list[Finding], copies: Sequenc
         )
         action = config.last_resort(best.name) if kept != findings else ""
         return [*kept, Finding(Code.NEWEST_NODE_UNKNOWN, message, action)]
-    kept = _withdraw(cluster, findings, "failover", (node.name for node in cluster.others(best.name)))
+    kept = withdraw(cluster, findings, "failover", (node.name for node in cluster.others(best.name)))
     # Advice to bring another node back is pointless while all are there.
     kept = _without(kept, lambda action: action == config.last_resort(best.name))
     command, lost = config.play("failover", best.name), ""
@@ -155,7 +155,7 @@ def _name_stale(cluster: ClusterState, findings: list[Finding], copies: Sequence
         if node.member.promoted:
             found = Finding(Code.STALE_PRIMARY, f"{text}: a rebuild of {later[0]} discards them ({positions(copies)})")
         else:
-            findings = _withdraw(cluster, findings, "rebuild_standby", later)
+            findings = withdraw(cluster, findings, "rebuild_standby", later)
             found = Finding(
                 Code.STALE_PRIMARY,
                 f"{text}, and the cluster manager did not start it ({positions(copies)})",

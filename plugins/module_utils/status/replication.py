@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ..model.advice import RECHECK
 from ..model.cluster import ClusterState, Evidence, NodeState
@@ -15,6 +16,7 @@ from ..model.findings import Finding
 from ..model.manager import Commits
 from ..model.rehearsal import PROMOTION, REJOIN
 from .fencing import cannot_be_fenced
+from .primary import withdraw
 
 
 def needs_manual_failover(cluster: ClusterState, node: NodeState) -> bool:
@@ -120,6 +122,36 @@ def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
         yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {cause}")
     if _replicas_were_read(cluster, primary) and not _protecting_standbys(cluster, primary):
         yield from _without_standby(cluster, primary)
+
+
+def _senders_exhausted(cluster: ClusterState, primary: NodeState, locked_out: list[str]) -> Finding:
+    senders, play = primary.replication.replicas, cluster.config.play
+    own = {node.name.lower() for node in cluster.nodes}
+    others = sorted({one.name or "unnamed clients" for one in senders if one.name.lower() not in own})
+    return Finding(
+        Code.WAL_SENDERS_EXHAUSTED,
+        f"{' and '.join(locked_out)} cannot stream, because all {len(senders)} WAL senders of {primary.name} "
+        f"(max_wal_senders) are in use, by {', '.join(others[:5])}{' and others' if len(others) > 5 else ''}",
+        f"stop one of those clients, or two if a node needs a clone: on {primary.name}, SELECT * FROM "
+        "pg_stat_replication lists them. To have room for all, then raise max_wal_senders in pgha_postgresql_settings, "
+        f"and run {play('deploy')} and {play('rolling_restart')}",
+    )
+
+
+def revise(cluster: ClusterState, findings: list[Finding]) -> list[Finding]:
+    """Name a primary without a free WAL sender, and withdraw the advice to rebuild, which would need two."""
+    primary = cluster.primary
+    limit = int(primary.settings.effective.get("max_wal_senders", 0)) if primary else 0
+    if primary is None or not 0 < limit <= len(primary.replication.replicas):
+        return findings
+    absent = [node for node in cluster.others(primary.name) if primary.replication.replica(node.name) is None]
+    if not (locked_out := [node.name for node in absent if node.reached and node.member.online]):
+        return findings
+    found = _senders_exhausted(cluster, primary, locked_out)
+    # The rehearsal's login is refused too, and no deploy would change that.
+    refused = [one for one in findings if one.code is Code.REHEARSAL_FAILED and "max_wal_senders" in one.message]
+    kept = [replace(one, action="") if one in refused else one for one in findings]
+    return [found, *withdraw(cluster, kept, "rebuild_standby", locked_out)]
 
 
 def _without_standby(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:

@@ -21,6 +21,7 @@ from ..model.codes import Code, Topic
 from ..model.findings import Finding, actions, problems
 from . import backups, fencing, manager, nodes, replication, settings, site, vips, vitals
 from . import primary as primaries
+from .cause import cause_of
 
 
 class Health(enum.StrEnum):
@@ -39,6 +40,7 @@ class Status:
     """The assessment of a cluster.
 
     :ivar redundant: a standby could take over now, and what it needs for that has just been tried (S12).
+    :ivar cause: while writes are down or blocked, the finding to act on. It is also the first of the findings.
     """
 
     cluster: ClusterState
@@ -46,6 +48,7 @@ class Status:
     primary: NodeState | None
     redundant: bool
     findings: tuple[Finding, ...]
+    cause: Finding | None = None
 
 
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
@@ -100,10 +103,14 @@ def assess(cluster: ClusterState) -> Status:
         return _of_standby_cluster(cluster)
     primary = primaries.primary_of(cluster)
     findings = primaries.revise(cluster, list(_findings(cluster, primary)), has_primary=primary is not None)
+    findings = replication.revise(cluster, fencing.revise(cluster, findings, primary))
     if _health(cluster, primary, findings) is Health.DOWN and not actions(findings):
         # A cluster that is down has at least the finding about its primary or its write VIP.
-        cause = next(one for one in findings if one.code.topic in (Topic.PRIMARY, Topic.VIPS))
-        findings[findings.index(cause)] = replace(cause, action=primaries.fallback_action(cluster))
+        down = next(one for one in findings if one.code.topic in (Topic.PRIMARY, Topic.VIPS))
+        findings[findings.index(down)] = replace(down, action=primaries.fallback_action(cluster))
     findings += cluster.stack_findings_on(Topic.DRIFT)
     redundant = primary is not None and replication.is_redundant(cluster, primary)
-    return Status(cluster, _health(cluster, primary, findings), primary, redundant, tuple(dict.fromkeys(findings)))
+    health = _health(cluster, primary, findings)
+    cause = cause_of(findings) if health in (Health.DOWN, Health.WAITING) else None
+    findings.sort(key=lambda finding: finding is not cause)
+    return Status(cluster, health, primary, redundant, tuple(dict.fromkeys(findings)), cause)

@@ -133,7 +133,8 @@ def _section(title: str, items: Sequence[str]) -> list[str]:
 def lines(status: Status) -> list[str]:
     """Return the status as lines of text."""
     cluster = status.cluster
-    out = [headline(status), "", *table([COLUMNS, *(row(cluster, node) for node in cluster.nodes)]), ""]
+    cause = [f"Cause: {status.cause.message}", f"Next: {status.cause.action}"] if status.cause else []
+    out = [headline(status), *cause, "", *table([COLUMNS, *(row(cluster, node) for node in cluster.nodes)]), ""]
     out += details(cluster)
     out += _section("Problems", problems(status.findings))
     out += _section("What to do", actions(status.findings))

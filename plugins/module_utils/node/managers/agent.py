@@ -134,6 +134,13 @@ class AgentManager(Manager):
             return
         status = self._ask("status")
         if status["role"] != PRIMARY or status["reign"] == term:
+            if status["fenced"] in ("failed", "under way"):
+                peer = status["peer"]
+                raise PghaError(
+                    f"The failover was aborted, because the fence device has not confirmed that {peer} is off.",
+                    next_step=f"repair that device and run this again. Or, only after you have verified yourself that "
+                    f"{peer} is off, on {self._config.name}: pgha failover --peer-is-off",
+                )
             raise PghaError("pgha-agent has aborted the failover.", next_step="pgha why")
         report("The promotion has begun, and ends when the received WAL is replayed.")
         wait_while_replaying(self._config, patience=10)

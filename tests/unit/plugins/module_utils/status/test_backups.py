@@ -86,3 +86,11 @@ def test_failing_archiving_is_reported_unless_a_backup_finding_explains_it(chang
     node = pair(primary=change).nodes[1]
     cluster = cluster_of([replace(node, service=replace(node.service, archive_backlog=3))])
     assert ("archiving_failing" in [one.code.code for one in vitals.data_directories(cluster)]) == reported
+
+
+def test_the_node_that_has_verified_the_backup_may_be_the_one_that_is_down():
+    both = pair(primary={"oldest_age": 501})
+    alone = replace(both, nodes=(node_state("n1", ""), both.nodes[1]))
+    assert "verified: never" in backups.lines(both)[0]
+    assert "verified: unknown, because n1 could not be asked" in backups.lines(alone)[0]
+    assert codes(alone) == []

@@ -57,7 +57,7 @@ def test_a_standby_that_is_not_streaming_gets_advice(slot: str, advised: str) ->
 
 
 def test_a_primary_may_be_released_from_a_standby_lost_with_its_fence_device() -> None:
-    """The primary lacks nothing. On a standby the same command would promote it, whatever it lacks."""
+    """The primary lacks nothing."""
     silent = {"fresh": False, "silent_for": 9.0, "heard": None}
     lost = crm_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
     alone = status([replace(N1, crm=lost), gone("n2")], AGENTS)

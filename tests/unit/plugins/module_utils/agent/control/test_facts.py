@@ -255,8 +255,7 @@ def test_a_lost_primary_is_confirmed_with_the_agent_command() -> None:
     report = status(servers, EXPECTED)
     assert "n1 is lost and not confirmed to be off: its fencing failed" in str(report["problems"])
     assert "repair the fence device of n1" in str(report["next"])
-    # With a device only its word counts; a person's would make n2 primary, whatever it lacks.
-    assert "yourself" not in str(report["next"])
+    assert "yourself that n1 is off, on n2: pgha failover --peer-is-off" in report["next"][0]
     bare = status(servers, replace(EXPECTED, fenced=frozenset(), mode="strict"))
     assert "it has no fence device" in str(bare["problems"])
     assert "yourself that n1 is off, on the node to be promoted: pgha failover" in str(bare["next"])

@@ -32,3 +32,12 @@ def test_a_former_primary():
 def test_an_agent_that_does_not_run_is_an_error(tmp_path):
     with pytest.raises(PghaError):
         AgentManager(NodeConfig("demo", "n1", "vote"), str(tmp_path)).read()
+
+
+def test_a_failover_that_the_fence_device_holds_up_names_the_next_step(monkeypatch):
+    manager = AgentManager(NodeConfig("demo", "n1", "vote"))
+    monkeypatch.setattr(manager, "_ask", lambda _verb: some_status(role="standby", fenced="failed"))
+    monkeypatch.setattr(manager, "_track", lambda *_, **__: False)
+    with pytest.raises(PghaError, match="has not confirmed that n2 is off") as aborted:
+        manager.force_promote(print)
+    assert aborted.value.next_step.endswith("on n1: pgha failover --peer-is-off")

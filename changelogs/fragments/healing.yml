@@ -1,0 +1,10 @@
+---
+minor_changes:
+  - >-
+    While writes are down or blocked, ``pgha why`` and the status begin with the cause and the one next step. After a primary is
+    lost together with its fence device, they and ``failover.yml`` name ``pgha failover --peer-is-off``.
+bugfixes:
+  - >-
+    Status advised a rebuild of a standby that was only locked out because other clients had every WAL sender. It now reports
+    ``wal_senders_exhausted``.
+  - Status said that the backup was never verified while the node that had verified it was down.
