@@ -23,6 +23,7 @@ from ..backup import health as backup_health
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.settings_file import known_fields
+from ..common.timeouts import hang_seconds
 from ..common.unknown import Unknown
 from ..model.backups import BackupState
 from ..model.site import SiteView
@@ -389,6 +390,11 @@ class Observer:
                 raise PghaError(f"The state cannot be assessed: {error!r}.") from error
         return state
 
+    def _presumed_role(self, view: ManagerView, now: float) -> str:
+        """A late poll closes no route (S11): the cluster manager replaces a sick primary. A standby gets as long."""
+        patient = view.role == PRIMARY or now - self._of_service.answered < hang_seconds(self._config.tolerance)
+        return view.role if patient and view.role == self._seen.state else ""
+
     def step(self) -> None:
         """Publish what the workers have found, and report its events."""
         config, memory, now = self._config, self._detector.memory, self._clock()
@@ -428,6 +434,7 @@ class Observer:
                 promotion_seconds=self._replay.seconds,
             ),
             unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
+            presumed_role=self._presumed_role(view, now) if seen.state == UNRESPONSIVE else "",
             valid_until=now + POLL_SECONDS + config.tolerance,
         )
         self._state = state = self._judged(state, view, obstacles)

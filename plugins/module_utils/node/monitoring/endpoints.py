@@ -23,11 +23,11 @@ METHODS = ("GET", "HEAD", "OPTIONS")
 
 Condition = Callable[[Snapshot], bool]
 _CONDITIONS: Mapping[tuple[str, ...], Condition] = {
-    ("/", "/primary", "/master", "/leader", "/read-write"): lambda state: state.role == PRIMARY,
-    ("/replica",): lambda state: state.role == STANDBY,
+    ("/", "/primary", "/master", "/leader", "/read-write"): lambda state: state.routed_role == PRIMARY,
+    ("/replica",): lambda state: state.routed_role == STANDBY,
     ("/sync", "/synchronous"): lambda state: state.synchronous,
     ("/async", "/asynchronous"): lambda state: state.role == STANDBY and not state.synchronous,
-    ("/read-only",): lambda state: bool(state.role),
+    ("/read-only",): lambda state: bool(state.routed_role),
     ("/health",): lambda state: state.service.state in (PRIMARY, STANDBY),
     ("/status",): lambda _state: True,
 }
@@ -81,7 +81,7 @@ def respond(method: str, target: str, state: Snapshot | None, *, with_metrics: b
     if state is None:
         return Response(HTTPStatus.SERVICE_UNAVAILABLE, json.dumps({"stale": True, "role": None}) + "\n")
     passes = CHECKS[path](state)
-    if limits and state.role == STANDBY:
+    if limits and state.routed_role == STANDBY:
         # A standby that does not stream cannot know its lag.
         passes = passes and state.service.lag_bytes is not None and state.service.lag_bytes <= min(limits)
     return Response(HTTPStatus.OK if passes else HTTPStatus.SERVICE_UNAVAILABLE, state.report_line)

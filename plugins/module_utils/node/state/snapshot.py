@@ -115,6 +115,7 @@ class Snapshot:
     :ivar events: how many events of each kind this node has recorded.
     :ivar unmanaged: the service runs on, while the cluster manager was stopped in maintenance mode.
     :ivar state: with ``redundant`` and ``findings`` the verdict, as in the status JSON; empty from release 0.4.0.
+    :ivar presumed_role: the role that the cluster manager still gives to a service that has stopped responding.
     """
 
     cluster: str
@@ -131,11 +132,17 @@ class Snapshot:
     vitals: Vitals = field(default_factory=Vitals)
     state: str = ""
     findings: list[dict[str, str]] = field(default_factory=list)
+    presumed_role: str = ""
 
     @property
     def role(self) -> str:
         """The role on which the cluster manager and the service agree; empty if they do not."""
         return self.manager.role if self.manager.role == self.service.state else ""
+
+    @property
+    def routed_role(self) -> str:
+        """The role for load balancers, which close the sessions of a node that loses it."""
+        return self.role or self.presumed_role
 
     @property
     def synchronous(self) -> bool:
@@ -161,7 +168,7 @@ class Snapshot:
     def report(self) -> dict[str, Any]:
         """Return the public JSON of ``/status`` and ``pgha status --json``."""
         data = json.loads(self.as_json())
-        del data["valid_until"], data["manager"]["planned"]
+        del data["valid_until"], data["presumed_role"], data["manager"]["planned"]
         return {"stale": False, "role": self.role or None, **data}
 
 

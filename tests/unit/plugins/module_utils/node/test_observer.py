@@ -10,6 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.node import observer
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.endpoints import respond
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state import snapshot
@@ -89,6 +90,25 @@ def test_a_short_stall_is_tolerated_and_a_long_one_is_not(node, source, seconds)
     getattr(node, source).answer = None
     assert node.after(3).role == "primary"
     assert node.after(seconds + 1).role == ""
+
+
+def routes(state):
+    paths = ("/primary", "/replica", "/replica?lag=1GB", "/health")
+    return [path for path in paths if respond("GET", path, state).status == 200]
+
+
+def test_a_primary_that_does_not_respond_keeps_its_route_until_the_cluster_manager_gives_it_up(node):
+    node.service.answer = None
+    assert routes(node.after(60)) == ["/primary"]
+    node.manager.answer = (replace(PRIMARY.manager, role=""), plan.Situation())
+    assert routes(node.after(6)) == []
+
+
+def test_a_standby_that_does_not_respond_keeps_its_route_for_as_long_as_a_primary_may_hang(node):
+    node.manager.answer, node.service.answer = (STANDBY.manager, plan.Situation()), STANDBY.service
+    node.after(30)
+    node.service.answer = None
+    assert (routes(node.after(12)), routes(node.after(4))) == (["/replica"], [])
 
 
 def test_the_primary_notices_the_loss_of_its_standby_before_the_cluster_manager(node):
