@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 
 from ..common.unknown import Unknown
 from ..model.settings import HOT_STANDBY_LIMITS, origins_limit
+from ..postgres.config import setting_rules
 
 Collation = tuple[str, str]
 """The provider and the locale."""
@@ -103,7 +104,7 @@ class Traits:
         """The names of the preloaded libraries."""
         if (libraries := self.settings.get("shared_preload_libraries")) is None:
             return Unknown("its role is not in pg_read_all_settings")
-        return set(re.findall(r"(\w+)(?:\.so)?\W*(?:,|$)", libraries))
+        return setting_rules.libraries(libraries)
 
 
 def difference(use: Use, there: Rules, here: Rules) -> str | Unknown | None:

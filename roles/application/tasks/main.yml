@@ -9,3 +9,4 @@
       users: "{{ __application_users }}"
       databases: "{{ __application_databases }}"
   become: true
+  register: __application_applied

@@ -46,6 +46,11 @@ def integer(value: object, unit: str = "") -> int | None:
         return None
 
 
+def libraries(value: object) -> set[str]:
+    """Return the names in a list of libraries, without their directories, quotes and suffixes."""
+    return set(re.findall(r"(\w[\w-]*)(?:\.so)?\W*(?:,|$)", str(value)))
+
+
 def one_of(*words: str) -> Accepts:
     """Accept these values of a boolean or an enumeration."""
     return lambda value: word(value) in words

@@ -13,7 +13,7 @@ from ...common.calls import Result, acts
 from ...common.errors import PghaError
 from ...common.runner import run
 from ...common.text.sql import quoted
-from ..config import locales
+from ..config import locales, setting_rules
 from ..instance import Instance
 from . import grants
 from .objects import Server, set_up_role
@@ -24,6 +24,16 @@ DATABASE = """SELECT pg_get_userbyid(datdba), pg_encoding_to_char(encoding), enc
 datcollate, datctype FROM pg_database WHERE datname = %s"""
 MEMBERSHIPS = """SELECT pg_get_userbyid(roleid), (SELECT rolname FROM pg_authid WHERE oid = grantor)
 FROM pg_auth_members WHERE member = to_regrole(quote_ident(%s))"""
+PRELOADED = """SELECT current_setting('shared_preload_libraries'), coalesce((
+    SELECT setting FROM pg_file_settings WHERE lower(name) = 'shared_preload_libraries' ORDER BY seqno DESC LIMIT 1
+), '')"""
+"""Now, and after a restart."""
+AFTER_RESTART = """WITH RECURSIVE waiting (name) AS (
+    SELECT name FROM pg_available_extensions WHERE name = ANY (%s) OR regexp_replace(name, '^pg_', '') IN (
+        SELECT split_part(name, '.', 1) FROM pg_settings WHERE pending_restart AND name ~ '[.]')
+    UNION SELECT v.name FROM pg_available_extension_versions v JOIN waiting ON waiting.name = ANY (v.requires)
+) SELECT name FROM waiting"""
+"""The extensions that wait for one of these libraries or for a setting of their own, and those that require them."""
 _RELATIONS = "nspname, relname, relowner, relacl FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
 ACLS = {
     "database": "'d', '', datname, datdba, datacl FROM pg_database",
@@ -114,10 +124,22 @@ def _set_memberships(server: Server, user: User) -> None:
         server.change(f"{user.name} joins {group}", f"GRANT {quoted(group)} TO {member}")
 
 
-def _create_extensions(server: Server, database: Database, *, exists: bool) -> None:
+def _waiting_for_restart(server: Server) -> set[str]:
+    """Return the extensions that can be created only after a restart."""
+    [(loaded, wanted)] = server.ask(PRELOADED)
+    unloaded = sorted(setting_rules.libraries(wanted) - setting_rules.libraries(loaded))
+    return {name for (name,) in server.ask(AFTER_RESTART, (unloaded,))}
+
+
+def _create_extensions(server: Server, database: Database, waiting: set[str], *, exists: bool) -> Iterator[str]:
+    """Create the missing extensions, and yield those that have to wait."""
     name = database.name
     for extension in database.extensions:
-        if not exists or not server.ask("SELECT FROM pg_extension WHERE extname = %s", (extension,), database=name):
+        if exists and server.ask("SELECT FROM pg_extension WHERE extname = %s", (extension,), database=name):
+            continue
+        if extension in waiting:
+            yield extension
+        else:
             # An extension is created in the first schema of the path.
             statement = f"SET LOCAL search_path = public; CREATE EXTENSION {quoted(extension)} CASCADE"
             server.change(f"extension {extension} in {name}", statement, database=name)
@@ -178,6 +200,7 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
     """Reconcile all roles, databases, extensions and privileges, as root on the primary.
 
     Check mode cannot look into a database that it would create, so it shows no privileges there.
+    ``pending`` has the databases of each extension that a call after the next restart of PostgreSQL will create.
     """
     kept_users = [user for user in users if user.state == "present"]
     kept_databases = [database for database in databases if database.state == "present"]
@@ -190,8 +213,10 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
         for role in roles:
             _set_memberships(server, role)
         existing = {name for (name,) in server.ask("SELECT datname FROM pg_database")}
+        waiting, pending = _waiting_for_restart(server), dict[str, list[str]]()
         for database in kept_databases:
-            _create_extensions(server, database, exists=database.name in existing)
+            for extension in _create_extensions(server, database, waiting, exists=database.name in existing):
+                pending.setdefault(extension, []).append(database.name)
         planned = {database.name for database in kept_databases} - existing
         declared: list[grants.Grant] = [
             {**grant, "role": user.name}
@@ -202,7 +227,12 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
         # By database, because each needs a new connection.
         warnings = list(_apply_grants(server, sorted(declared, key=lambda grant: grant["database"]), existing))
         _drop(server, users, databases, existing)
-    return {**server.result(), "warnings": warnings}
+    restart = [
+        f"The extension {extension} is not created in {', '.join(names)} yet, because PostgreSQL has to restart to "
+        "load its library or settings. Run rolling_restart.yml, and then deploy again."
+        for extension, names in pending.items()
+    ]
+    return {**server.result(), "pending": pending, "warnings": restart + warnings}
 
 
 @acts

@@ -7,6 +7,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents imp
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 PASSWORD = ' it\'s "50%" \\ $HOME: é'
 # Each of these can record a statement by itself.
@@ -143,3 +144,25 @@ def test_an_unknown_keyword_is_refused(server):
     assert "unknown attribute ROOT" in apply(server, [{"name": "app", "attributes": "root"}])["msg"]
     grant = {"database": "postgres", "privileges": "SELECT"}
     assert "cannot have SELECT on a database" in apply(server, [{"name": "app", "privileges": [grant]}])["msg"]
+
+
+def test_an_extension_waits_for_the_restart_that_loads_its_library(server):
+    shop = {"name": "shop", "extensions": ["pg_cron", "earthdistance", "citext"]}
+    libraries = "ALTER SYSTEM SET shared_preload_libraries = pg_stat_statements, '$libdir/pg_cron', cube"
+    server.sql(libraries, "SELECT pg_reload_conf()")
+    assert converge(server, databases=[shop]) == ["database shop", "extension citext in shop"]
+    waiting = apply(server, databases=[shop])
+    assert waiting["pending"] == {"pg_cron": ["shop"], "earthdistance": ["shop"]}
+    assert "pg_cron is not created in shop yet" in waiting["warnings"][0]
+    assert "rolling_restart" in waiting["warnings"][0]
+
+    server.stop()
+    server.start()
+    server.sql("ALTER SYSTEM SET cron.database_name = shop", "SELECT pg_reload_conf()")
+    wait_until(lambda: server.sql("SELECT name FROM pg_settings WHERE pending_restart"), 60, "it has reloaded")
+    assert converge(server, databases=[shop]) == ["extension earthdistance in shop"]
+
+    server.stop()
+    server.start()
+    assert converge(server, databases=[shop]) == ["extension pg_cron in shop"]
+    assert not apply(server, databases=[shop])["pending"]
