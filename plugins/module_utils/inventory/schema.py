@@ -436,6 +436,9 @@ _APPLICATION = {
             "extensions": Key("list", "The extensions to create in it. See `pgha_packages`.", default=[]),
             "encoding": Key("str", "The encoding of a new database."),
             "locale": Key("str", "`LC_COLLATE` and `LC_CTYPE` of a new database. It is generated on every node."),
+            "schemas": Key("list", "Schemas, each with `name`, and optionally `owner`, `extensions` and `state`."),
+            "settings": Key("dict", "All its settings, such as `timezone`. If omitted, none is changed."),
+            "keep_unlisted": Key("list", "`settings`, if those should only add.", default=[]),
             "state": _STATE,
         },
     ),
@@ -458,11 +461,14 @@ _APPLICATION = {
                 "list", "All its attributes, such as `CREATEDB` or `NOLOGIN`. If omitted, none is changed."
             ),
             "member_of": Key("list", "All its groups, such as `pg_read_all_data`. If omitted, none is changed."),
-            "keep_unlisted": Key("list", "`attributes` or `member_of`, if that list should only add.", default=[]),
+            "settings": Key("dict", "All its settings, such as `statement_timeout`. If omitted, none is changed."),
+            "database_settings": Key("dict", "By database, all its settings that apply only there."),
+            "keep_unlisted": Key("list", "`attributes`, `member_of` or `settings`, if those only add.", default=[]),
             "connection_limit": Key("int", "The most connections that it may have; -1 for no limit."),
             "privileges": Key(
                 "list",
-                "Grants, each with `database`, `privileges`, and optionally `type`, `schema`, `objects` and `state`.",
+                "Grants, each with `database`, `privileges`, and optionally `type`, `schema`, `objects`, `state`, and "
+                "`default_for`: the roles whose later objects it also covers.",
                 default=[],
             ),
             "state": _STATE,

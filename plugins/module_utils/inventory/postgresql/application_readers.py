@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...common.text import spellings
+from ...postgres.config.conf_file import canonical_settings
 from ...postgres.contents.grants import ALL_IN_SCHEMA
 from ..readers import fields
 
@@ -55,10 +56,24 @@ def _locale(value: Any) -> Any:
     return f"{found[1].lower()}_{found[2].upper()}{found[3] or ''}" if found else spellings.text(value)
 
 
+def _settings(value: Any) -> Any:
+    return canonical_settings(spellings.mapping(value))
+
+
+def _database_settings(value: Any) -> Any:
+    value = spellings.structured(value)
+    return {_name(name): _settings(given) for name, given in value.items()} if isinstance(value, Mapping) else value
+
+
+def _schemas(value: Any) -> list[Any]:
+    return _entries(value, {"extensions": [], "state": "present"}, owner=_name, extensions=_names)
+
+
 def databases(value: Any) -> list[Any]:
     """Read the databases."""
-    defaults = {"extensions": [], "state": "present"}
-    return _entries(value, defaults, owner=_name, extensions=_names, encoding=spellings.text, locale=_locale)
+    readers = {"owner": _name, "extensions": _names, "encoding": spellings.text, "locale": _locale}
+    readers |= {"schemas": _schemas, "settings": _settings, "keep_unlisted": spellings.words}
+    return _entries(value, {"extensions": [], "state": "present"}, **readers)
 
 
 def _type(value: Any) -> Any:
@@ -71,9 +86,8 @@ def _objects(value: Any) -> list[Any]:
 
 
 def _grant(value: Any) -> Any:
-    found = fields(
-        value, database=_name, schema=_name, type=_type, objects=_objects, privileges=_keywords, state=spellings.keyword
-    )
+    readers = {"database": _name, "schema": _name, "type": _type, "objects": _objects, "default_for": _names}
+    found = fields(value, **readers, privileges=_keywords, state=spellings.keyword)
     if not isinstance(found, Mapping):
         return found
     kind, schema = found.get("type", "database"), found.get("schema", "public")
@@ -104,5 +118,6 @@ def _user(entry: dict[str, Any]) -> dict[str, Any]:
 def users(value: Any) -> list[Any]:
     """Read the roles. A password is taken exactly as written."""
     readers = {"attributes": _keywords, "member_of": _names, "connection_limit": _limit, "privileges": _grants}
+    readers |= {"settings": _settings, "database_settings": _database_settings}
     entries = _entries(value, {"privileges": [], "state": "present"}, **readers, keep_unlisted=spellings.words)
     return list(map(_user, entries))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
@@ -15,11 +15,13 @@ from ...common.runner import run
 from ...common.text.sql import quoted
 from ..config import locales, setting_rules
 from ..instance import Instance
-from . import grants
+from . import grants, settings
 from .objects import Server, set_up_role
 
 PUBLIC = "PUBLIC"
 REMEDY = "as their owner or a superuser, or through PUBLIC or a group. See docs/guides/databases.md"
+DEFAULT_REMEDY = "that default is for all schemas; revoke it with ALTER DEFAULT PRIVILEGES, without IN SCHEMA"
+DATABASE_OWNER = "pg_database_owner"
 DATABASE = """SELECT pg_get_userbyid(datdba), pg_encoding_to_char(encoding), encoding = pg_char_to_encoding(%s),
 datcollate, datctype FROM pg_database WHERE datname = %s"""
 MEMBERSHIPS = """SELECT pg_get_userbyid(roleid), (SELECT rolname FROM pg_authid WHERE oid = grantor)
@@ -56,6 +58,19 @@ AND %(revoke)s = EXISTS (
     AND held.grantee = CASE %(role)s WHEN 'PUBLIC' THEN 0 ELSE to_regrole(quote_ident(%(role)s))::oid END)
 LIMIT 1"""
 """Has a row if a GRANT or REVOKE would change anything. A superuser runs it in the name of the object's owner."""
+DEFAULT_PENDING = """
+SELECT FROM pg_roles AS anyone, aclexplode(acldefault(lower(%(code)s)::"char", anyone.oid)) AS possible
+WHERE rolname = current_user AND possible.grantee = anyone.oid
+AND %(privileges)s && ARRAY['ALL', possible.privilege_type]
+AND %(revoke)s = EXISTS (
+    SELECT FROM pg_default_acl, aclexplode(defaclacl) AS held
+    WHERE defaclrole = to_regrole(quote_ident(%(creator)s)) AND defaclobjtype = %(code)s
+    AND defaclnamespace = to_regnamespace(quote_ident(%(schema)s)) AND held.privilege_type = possible.privilege_type
+    AND held.grantee = CASE %(role)s WHEN 'PUBLIC' THEN 0 ELSE to_regrole(quote_ident(%(role)s))::oid END)
+LIMIT 1"""
+"""The same for ALTER DEFAULT PRIVILEGES. In check mode, the roles and the schema may not exist yet."""
+SCHEMAS = "SELECT nspname, pg_get_userbyid(nspowner) FROM pg_namespace WHERE nspname !~ '^pg_'"
+EXTENSIONS = "SELECT extname, nspname FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace"
 
 
 @dataclass(frozen=True)
@@ -70,6 +85,18 @@ class User:
     privileges: list[Any]
     password: str | None = field(default=None, repr=False)
     connection_limit: int | None = None
+    settings: dict[str, Any] | None = field(default=None, repr=False)
+    database_settings: dict[str, dict[str, Any]] = field(default_factory=dict, repr=False)
+
+
+@dataclass(frozen=True)
+class Schema:
+    """An entry of a database's ``schemas``."""
+
+    name: str
+    state: Literal["present", "absent"]
+    extensions: list[str]
+    owner: str = ""
 
 
 @dataclass(frozen=True)
@@ -82,6 +109,9 @@ class Database:
     owner: str = ""
     encoding: str = ""
     locale: str = ""
+    schemas: Sequence[Schema] = ()
+    settings: dict[str, Any] | None = field(default=None, repr=False)
+    keep_unlisted: Sequence[str] = ()
 
 
 def _create_database(server: Server, database: Database) -> None:
@@ -131,49 +161,95 @@ def _waiting_for_restart(server: Server) -> set[str]:
     return {name for (name,) in server.ask(AFTER_RESTART, (unloaded,))}
 
 
-def _create_extensions(server: Server, database: Database, waiting: set[str], *, exists: bool) -> Iterator[str]:
-    """Create the missing extensions, and yield those that have to wait."""
+def _set_up_schemas(server: Server, database: Database, *, exists: bool) -> Iterator[str]:
+    """Create, correct and drop the schemas, and yield the new ones."""
     name = database.name
-    for extension in database.extensions:
-        if exists and server.ask("SELECT FROM pg_extension WHERE extname = %s", (extension,), database=name):
-            continue
-        if extension in waiting:
-            yield extension
+    owners = dict(server.ask(SCHEMAS, database=name)) if exists and database.schemas else {"public": DATABASE_OWNER}
+    for schema in database.schemas:
+        what, target = f"schema {schema.name} in {name}", f"SCHEMA {quoted(schema.name)}"
+        if schema.state == "absent":
+            if schema.name in owners:
+                # Fails while it contains an object.
+                server.change(f"drop the {what}", f"DROP {target}", database=name)
+        elif schema.name not in owners:
+            server.change(
+                what, f"CREATE {target} AUTHORIZATION {quoted(schema.owner or DATABASE_OWNER)}", database=name
+            )
+            yield schema.name
+        elif schema.owner not in ("", owners[schema.name]):
+            server.change(f"owner of the {what}", f"ALTER {target} OWNER TO {quoted(schema.owner)}", database=name)
+
+
+def _create_extensions(
+    server: Server, database: Database, waiting: set[str], pending: dict[str, list[str]], *, exists: bool
+) -> Iterator[str]:
+    """Create the missing extensions, or add them to ``pending``. Yield a warning for each one in another schema."""
+    name = database.name
+    # Those with a schema come first, because another may require them, and CASCADE would put them in public.
+    wanted = {extension: schema.name for schema in database.schemas for extension in schema.extensions}
+    wanted |= {extension: "" for extension in database.extensions if extension not in wanted}
+    for extension, schema in wanted.items():
+        found = dict(server.ask(EXTENSIONS, database=name)) if exists else {}
+        if extension in found:
+            if schema not in ("", found[extension]):
+                yield f"The extension {extension} in {name} stays in the schema {found[extension]}, not in {schema}."
+        elif extension in waiting:
+            pending.setdefault(extension, []).append(name)
         else:
             # An extension is created in the first schema of the path.
-            statement = f"SET LOCAL search_path = public; CREATE EXTENSION {quoted(extension)} CASCADE"
+            path = f"SET LOCAL search_path = {quoted(schema or 'public')}"
+            statement = f"{path}; CREATE EXTENSION {quoted(extension)} CASCADE"
             server.change(f"extension {extension} in {name}", statement, database=name)
 
 
-def _set_privileges(server: Server, grant: grants.Grant) -> None:
-    """Run a GRANT or REVOKE on objects that exist, all in one schema."""
+def _set_privileges(server: Server, grant: grants.Grant, planned: Collection[str]) -> None:
+    """Run a GRANT or REVOKE on objects that exist, all in one schema.
+
+    :param planned: the schemas that check mode would have created.
+    """
     kind, role, schema, database = grant["type"], grant["role"], grant["schema"], grant["database"]
     if unknown := set(grant["privileges"]) - {"ALL", *grants.PRIVILEGES[kind]}:
         raise PghaError(f"{role} cannot have {min(unknown)} on a {kind}.")
     revoke, everything = grant["state"] == "absent", grants.ALL_IN_SCHEMA in grant["objects"]
     values = {**grant, "revoke": revoke, "all": everything}
-    if not server.ask(PENDING.format(objects=ACLS[kind]), values, database=database):
+    privileges = "ALL" if "ALL" in grant["privileges"] else ", ".join(grant["privileges"])
+    verb, preposition = ("REVOKE", "FROM") if revoke else ("GRANT", "TO")
+    grantee = f"{preposition} {role if role == PUBLIC else quoted(role)}"
+
+    def change(statement: str) -> None:
+        server.change(f"{statement} in {database}", statement, database=database)
+
+    # These come first, or a table that is created between the two statements would get neither.
+    for creator in grant.get("default_for", ()) if everything else ():
+        of_creator = {**values, "creator": creator, "code": grants.DEFAULT_CODES[kind]}
+        if server.ask(DEFAULT_PENDING, of_creator, database=database):
+            scope = f"FOR ROLE {quoted(creator)} IN SCHEMA {quoted(schema)}"
+            change(f"ALTER DEFAULT PRIVILEGES {scope} {verb} {privileges} ON {kind.upper()}S {grantee}")
+    on_planned = kind == "schema" and not revoke and any(name in planned for name in grant["objects"])
+    if not on_planned and not server.ask(PENDING.format(objects=ACLS[kind]), values, database=database):
         return
     if everything:
         objects = f"ALL {kind.upper()}S IN SCHEMA {quoted(schema)}"
     else:
         prefix = f"{quoted(schema)}." if schema else ""
         objects = f"{kind.upper()} {', '.join(prefix + quoted(name) for name in grant['objects'])}"
-    privileges = "ALL" if "ALL" in grant["privileges"] else ", ".join(grant["privileges"])
-    verb, preposition = ("REVOKE", "FROM") if revoke else ("GRANT", "TO")
-    statement = f"{verb} {privileges} ON {objects} {preposition} {role if role == PUBLIC else quoted(role)}"
-    server.change(f"{statement} in {database}", statement, database=database)
+    change(f"{verb} {privileges} ON {objects} {grantee}")
 
 
-def _apply_grants(server: Server, declared: list[grants.Grant], databases: set[str]) -> Iterator[str]:
-    """Apply the privileges on what exists. Yield a warning for what does not, and for each revoke without effect."""
+def _apply_grants(
+    server: Server, declared: list[grants.Grant], databases: set[str], planned: Mapping[str, Collection[str]]
+) -> Iterator[str]:
+    """Apply the privileges on what exists. Yield a warning for what does not, and for each revoke without effect.
+
+    :param planned: for each database, the schemas that check mode would have created.
+    """
     revoked = []
     for grant in declared:
         role, database = grant["role"], grant["database"]
-        ask = functools.partial(server.ask, database=database)
-        usable, absent = grants.resolved(ask, grant) if database in databases else ([], ["the database"])
+        ask, schemas = functools.partial(server.ask, database=database), planned.get(database, ())
+        usable, absent = grants.resolved(ask, grant, schemas) if database in databases else ([], ["the database"])
         for part in usable:
-            _set_privileges(server, part)
+            _set_privileges(server, part, schemas)
         if grant["state"] == "present":
             for what in absent:
                 yield f"{role} gets no privilege on {what} ({database}) yet: deploy again once it exists."
@@ -182,6 +258,28 @@ def _apply_grants(server: Server, declared: list[grants.Grant], databases: set[s
     for role, database, ask, usable in revoked:
         if kept := [what for part in usable for what in grants.still_held(ask, part)]:
             yield f"{role} still has {', '.join(kept)} ({database}): {REMEDY}."
+        if kept := [what for part in usable for what in grants.still_default(ask, part)]:
+            yield f"{role} will still get {', '.join(kept)} ({database}): {DEFAULT_REMEDY}."
+
+
+def _set_settings(
+    server: Server, roles: Sequence[User], databases: Sequence[Database], existing: set[str]
+) -> Iterator[str]:
+    """Apply the settings, and yield a warning for those in a database that does not exist."""
+    declared = [
+        settings.Declared("", database.name, database.settings, "settings" in database.keep_unlisted)
+        for database in databases
+        if database.settings is not None
+    ]
+    for role in roles:
+        if role.settings is not None:
+            declared.append(settings.Declared(role.name, "", role.settings, "settings" in role.keep_unlisted))
+        for database, values in role.database_settings.items():
+            if database in existing:
+                declared.append(settings.Declared(role.name, database, values, "settings" in role.keep_unlisted))
+            else:
+                yield f"{role.name} gets no settings in the database {database} yet: deploy again once it exists."
+    settings.apply(server, declared)
 
 
 def _drop(server: Server, users: Sequence[User], databases: Sequence[Database], existing: set[str]) -> None:
@@ -197,7 +295,7 @@ def _drop(server: Server, users: Sequence[User], databases: Sequence[Database], 
 
 @acts
 def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Database], check_mode: bool) -> Result:
-    """Reconcile all roles, databases, extensions and privileges, as root on the primary.
+    """Reconcile all roles, databases, schemas, extensions, privileges and settings, as root on the primary.
 
     Check mode cannot look into a database that it would create, so it shows no privileges there.
     ``pending`` has the databases of each extension that a call after the next restart of PostgreSQL will create.
@@ -214,9 +312,11 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
             _set_memberships(server, role)
         existing = {name for (name,) in server.ask("SELECT datname FROM pg_database")}
         waiting, pending = _waiting_for_restart(server), dict[str, list[str]]()
+        warnings, planned_schemas = list[str](), dict[str, list[str]]()
         for database in kept_databases:
-            for extension in _create_extensions(server, database, waiting, exists=database.name in existing):
-                pending.setdefault(extension, []).append(database.name)
+            created = list(_set_up_schemas(server, database, exists=database.name in existing))
+            planned_schemas[database.name] = created if check_mode else []
+            warnings += _create_extensions(server, database, waiting, pending, exists=database.name in existing)
         planned = {database.name for database in kept_databases} - existing
         declared: list[grants.Grant] = [
             {**grant, "role": user.name}
@@ -225,7 +325,9 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
             if grant["database"] not in planned
         ]
         # By database, because each needs a new connection.
-        warnings = list(_apply_grants(server, sorted(declared, key=lambda grant: grant["database"]), existing))
+        declared.sort(key=lambda grant: grant["database"])
+        warnings += _apply_grants(server, declared, existing, planned_schemas)
+        warnings += _set_settings(server, roles, kept_databases, existing | planned)
         _drop(server, users, databases, existing)
     restart = [
         f"The extension {extension} is not created in {', '.join(names)} yet, because PostgreSQL has to restart to "

@@ -166,3 +166,72 @@ def test_an_extension_waits_for_the_restart_that_loads_its_library(server):
     server.start()
     assert converge(server, databases=[shop]) == ["extension pg_cron in shop"]
     assert not apply(server, databases=[shop])["pending"]
+
+
+def test_a_role_reads_what_is_created_later_in_a_declared_schema(server):
+    def reports(state):
+        base = {"database": "Shop", "schema": "Sales.EU", "state": state}
+        later = [{**base, "type": kind, "privileges": "ALL", "default_for": "App"} for kind in grants.DEFAULT_CODES]
+        return ["App", {"name": "reports", "privileges": [{**base, "type": "schema", "privileges": "USAGE"}, *later]}]
+
+    def as_role(role, statement):
+        return server.sql(f'SET ROLE "{role}"; SET search_path = "Sales.EU"', statement, database="Shop")
+
+    shop = {"name": "Shop", "owner": "App"}
+    converge(server, ["App"], [shop])
+    assert len(converge(server, reports("present"), [{**shop, "schemas": "Sales.EU"}])) == 6
+    as_role("App", "CREATE TABLE later (n serial); INSERT INTO later DEFAULT VALUES")
+    assert as_role("reports", "SELECT n, nextval('later_n_seq') FROM later") == "1|2"
+    assert converge(server, reports("present")) == converge(server, ["reports"], [shop]) == []
+
+    assert len(converge(server, reports("absent"))) == 6
+    assert server.sql("TABLE pg_default_acl", database="Shop") == ""
+    (warning,) = apply(server, reports("absent"))["warnings"]
+    assert "will still get EXECUTE on each new function of App" in warning
+    everywhere = 'ALTER DEFAULT PRIVILEGES FOR ROLE "App" REVOKE ALL ON FUNCTIONS FROM PUBLIC, "App"'
+    server.sql(everywhere, database="Shop")
+    assert not apply(server, reports("absent"))["warnings"]
+
+
+def test_schemas_get_their_owner_and_extensions_and_only_an_empty_one_is_dropped(server):
+    def shop(*schemas):
+        return [{"name": "shop", "schemas": list(schemas)}]
+
+    assert len(converge(server, ["app"], shop("public", "empty", {"name": "Tools", "extensions": "citext"}))) == 5
+    assert converge(server, [], shop({"name": "Tools", "owner": "app"})) == ["owner of the schema Tools in shop"]
+    assert converge(server, [], shop("Tools", {"name": "empty", "state": "absent"})) == [
+        "drop the schema empty in shop"
+    ]
+    found = "SELECT nspname, nspowner::regrole FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace"
+    assert "Tools|app" in server.sql(found, database="shop").split()
+    (warning,) = apply(server, [], shop({"name": "public", "extensions": "citext"}))["warnings"]
+    assert "stays in the schema Tools" in warning
+    assert "extension citext depends" in apply(server, [], shop({"name": "Tools", "state": "absent"}))["msg"]
+
+
+def test_settings_reach_a_session_as_written_and_a_given_mapping_is_complete(server):
+    own = {"search_path": ["$user", 'A,"b', "c"], "app.key": PASSWORD, "TimeZone": "Asia/Tokyo", "jit": False}
+    app = {"name": "App", "settings": own, "database_settings": {"Shop": {"work_mem": 2048, "search_path": "S, t"}}}
+    shop = {"name": "Shop", "settings": {"lock_timeout": "3s", "temp_tablespaces": []}}
+    assert "50%" not in str(converge(server, [app], [shop]))
+
+    def shown(database, *names):
+        query = f"SELECT {', '.join(f"current_setting('{name}')" for name in names)}"
+        return server.must("psql", "-Atc", query, PGUSER="App", PGDATABASE=database).split("|")
+
+    assert shown("postgres", *own) == ['"$user", "A,""b", c', PASSWORD, "Asia/Tokyo", "off"]
+    assert shown("Shop", "work_mem", "search_path", "lock_timeout") == ["2MB", "s, t", "3s"]
+
+    server.sql('ALTER DATABASE "Shop" SET default_transaction_read_only = on')
+    less = {"name": "App", "settings": {"jit": True, "search_path": own["search_path"]}}
+    assert converge(server, ["App"], ["Shop"]) == []
+    assert converge(server, [{**less, "keep_unlisted": "settings"}]) == ["set jit for App"]
+    assert converge(server, [less], [{**shop, "settings": {}}]) == [
+        "reset lock_timeout for the database Shop",
+        "reset temp_tablespaces for the database Shop",
+        "reset app.key for App",
+        "reset timezone for App",
+    ]
+    assert shown("Shop", "work_mem", "default_transaction_read_only") == ["2MB", "on"]
+    assert "unrecognized configuration" in apply(server, [{"name": "App", "settings": {"wrk_mem": 1}}])["msg"]
+    assert "no settings in" in apply(server, [{**less, "database_settings": {"later": {"jit": 1}}}])["warnings"][0]

@@ -100,3 +100,49 @@ def test_public_can_only_have_privileges_in_the_databases_of_the_application():
     assert "can only have privileges" in problems(users=[{"name": "Public", "password": "x"}])
     revoke = {"database": "postgres", "privileges": "CONNECT", "state": "absent"}
     assert "the cluster itself uses" in problems(users=[{"name": "PUBLIC", "privileges": revoke}])
+
+
+GONE = {"name": "gone", "state": "absent"}
+READ = {"database": "shop", "type": "table", "privileges": "SELECT"}
+
+
+@pytest.mark.parametrize(
+    ("database", "user", "message"),
+    [
+        ({"schemas": ['a"b']}, {}, "is not a valid name"),
+        ({"schemas": "pg_own"}, {}, "schemas[pg_own]: belongs to PostgreSQL"),
+        ({"schemas": "s, s"}, {}, "is listed twice"),
+        ({"schemas": {"name": "s", "ownr": "app"}}, {}, "ownr: is unknown"),
+        ({"schemas": {"name": "s", "owner": "gone"}}, {}, "gone is absent"),
+        ({"schemas": {**GONE, "extensions": "cube"}}, {}, "a schema that is absent"),
+        ({"schemas": [{"name": name, "extensions": "cube"} for name in "st"]}, {}, "also listed in another schema"),
+        ({"settings": ["work_mem"]}, {}, "must be a mapping"),
+        ({"keep_unlisted": "schemas"}, {}, "'schemas' is unknown"),
+        ({}, {"settings": {"work_mem; DROP": 1}}, "not a valid setting name"),
+        ({}, {"settings": {"work_mem": [1, 2]}}, "takes one value"),
+        ({}, {"settings": {"app": {"key": "Hush"}}}, "as app.<setting>"),
+        ({}, {"settings": {"Port": 1}}, "managed by the cluster"),
+        ({}, {"name": "PUBLIC", "settings": {"jit": False}}, "can only have privileges"),
+        ({}, {"database_settings": "shop"}, "a mapping of databases"),
+        ({}, {"database_settings": {"work_mem": "Hush"}}, "a mapping of setting names"),
+        ({}, {"database_settings": {"gone": {"jit": False}}}, "gone is absent"),
+        ({}, {"privileges": {**READ, "default_for": "a;b"}}, "is not a valid name"),
+        ({}, {"privileges": {**READ, "default_for": "gone"}}, "gone is absent"),
+        ({}, {"privileges": {**READ, "default_for": "public"}}, "name the roles that create"),
+        ({}, {"privileges": {**READ, "default_for": "app", "objects": "orders"}}, "a whole schema"),
+        ({}, {"privileges": {"database": "shop", "privileges": "ALL", "default_for": "app"}}, "needs the type table"),
+    ],
+)
+def test_refusals_of_schemas_settings_and_default_privileges(database, user, message):
+    found = problems(databases=[{"name": "shop", **database}, GONE], users=[{"name": "app", **user}, GONE])
+    assert message in found
+    assert "Hush" not in found
+
+
+def test_schemas_and_settings_can_be_read_again():
+    settings = {"Search_Path": ["$user", "Sales"], "jit": False, "work_mem": None}
+    databases = application_readers.databases({"name": "Shop", "schemas": "Sales", "settings": settings})
+    users = application_readers.users({"name": "app", "database_settings": {"Shop": settings}})
+    assert users[0]["database_settings"] == {"Shop": {"search_path": '"$user", "Sales"', "jit": False}}
+    assert (application_readers.databases(databases), application_readers.users(users)) == (databases, users)
+    assert not problems(databases=databases, users=users)
