@@ -16,6 +16,7 @@ from typing import Any
 from ..common.text import sizes, spellings
 from ..etcd import membership
 from ..postgres.config.conf_file import canonical_settings
+from ..postgres.config.setting_rules import libraries
 
 NFS_UNIT = "nfs-server"
 PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
@@ -184,9 +185,13 @@ def command_line(value: Any) -> Any:
 
 
 def settings(value: Any) -> Any:
-    """Read PostgreSQL settings."""
+    """Read PostgreSQL settings, and add what a preloaded library needs."""
     value = spellings.structured(value)
-    return {} if value == [] else canonical_settings(value)
+    found = {} if value == [] else canonical_settings(value)
+    if isinstance(found, dict) and "pg_cron" in libraries(found.get("shared_preload_libraries")):
+        # Otherwise a job logs in to cron.host without a password, which only "trust" in pg_hba.conf would admit.
+        return found if "cron.host" in found else {"cron.use_background_workers": True, **found}
+    return found
 
 
 def _subnets(value: Any) -> Any:
