@@ -1,6 +1,9 @@
 ---
 minor_changes:
   - >-
+    A former primary whose rewind was interrupted, or that gets no connection slot for one, clones itself if the disk has room. Its
+    old data is moved aside. It used to wait for the operator, or for the clients to leave.
+  - >-
     While writes are down or blocked, ``pgha why`` and the status begin with the cause and the one next step. After a primary is
     lost together with its fence device, they and ``failover.yml`` name ``pgha failover --peer-is-off``.
 bugfixes:

@@ -270,7 +270,8 @@ _CLUSTER = {
         spellings.keyword,
         default="rewind",
         choices={
-            "rewind": "It rewinds itself and becomes a standby. If that is impossible, it waits for the operator.",
+            "rewind": "It rewinds itself and becomes a standby. It clones only if the rewind was interrupted or gets "
+            "no connection slot, and the disk has room. Otherwise it waits for the operator.",
             "clone": "The same, but if it cannot be rewound, it copies all data from the primary.",
             "manual": "It stays stopped until the operator runs `rebuild_standby.yml`.",
         },

@@ -16,6 +16,18 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, m
 
 pytestmark = [pytest.mark.on("vote_unattended"), pytest.mark.usefixtures("healed")]
 HEAL_SECONDS = 120
+# Takes each slot that becomes free.
+CROWD = """
+import pathlib, psycopg2, time
+held = []
+while True:
+    try:
+        held.append(psycopg2.connect({login!r}))
+    except psycopg2.OperationalError as refused:
+        if "connection slots" in str(refused):
+            pathlib.Path("/root/full").touch()
+        time.sleep(0.05)
+"""
 
 
 def copies(server: Server) -> set[str]:
@@ -99,25 +111,42 @@ def test_a_power_cut_before_pg_rewind_writes_is_followed_by_another_attempt(
     assert "(attempt 2)" in old.must("pgha events")
 
 
-def test_a_power_cut_during_pg_rewind_needs_a_clone_which_is_opt_in(clients: Cluster, fault_log: FaultLog) -> None:
-    with fault_log.run(clients, "power cut in pg_rewind") as run:
-        old, config = run.primary, "/etc/pgha/node.json"
+@pytest.mark.parametrize("interruption", ["a crash of the primary", "a power cut"])
+def test_an_interrupted_rewind_is_followed_by_a_clone(clients: Cluster, fault_log: FaultLog, interruption: str) -> None:
+    with fault_log.run(clients, f"{interruption} in pg_rewind") as run:
+        old, new = run.primary, run.standby
         with held_at(old, "pg_rewind", "--progress") as reached:
             run.mark_fault()
             fail_over(run)
             wait_until(lambda: old.ssh(reached).rc == 0, HEAL_SECONDS, "pg_rewind has begun")
-            with faults.power_cut(old):
-                pass
-        must_wait(old, "a full clone is needed, because pg_rewind was interrupted")
-        assert "rejoin_waiting" in clients.finding_codes()
-        # What a deploy with pgha_rejoin: clone changes. The deploy itself would rebuild the node.
-        old.must(f"""sed -i.usual 's/"rejoin": "rewind"/"rejoin": "clone"/' {config}""")
-        try:
-            clients.wait_healthy(HEAL_SECONDS)
-        finally:
-            old.must(f"mv {config}.usual {config}")
+            if interruption == "a power cut":
+                with faults.power_cut(old):
+                    pass
+            else:
+                new.must(f"kill -9 $(head -n 1 {data_directory(new)}/postmaster.pid)")
+                old.must("pkill -9 -x pg_rewind")
+        clients.wait_healthy(HEAL_SECONDS)
     assert not run.measured.commands
-    assert "it was cloned, and its old data is in" in old.must("pgha events")
+    assert "it was cloned, and its old data is in" in old.must("pgha events -n 8")
+
+
+def test_it_rejoins_while_clients_hold_every_connection_slot(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "rejoin without a slot") as run:
+        old, new = run.primary, run.standby
+        login = f"host={new.address} dbname={SHOP} user={SHOP} password={clients.password}"
+        try:
+            with faults.power_cut(old):
+                run.mark_fault()
+                run.writes_return(60)
+                assert new.ssh("install -m 644 /dev/stdin /root/crowd.py", stdin=CROWD.format(login=login)).rc == 0
+                new.must("rm -f /root/full; systemd-run --collect --unit crowd python3 /root/crowd.py")
+                wait_until(lambda: new.ssh("test -e /root/full").rc == 0, 60, "every slot is taken")
+            wait_until(lambda: health.state(old).get("redundant"), HEAL_SECONDS, "it is a standby again")
+        finally:
+            new.ssh("systemctl stop crowd")
+        clients.wait_healthy(HEAL_SECONDS)
+    assert not run.measured.commands
+    assert "every connection slot" in old.must("pgha events -n 8")
 
 
 def test_the_playbook_waits_for_a_rejoin_that_is_in_progress(clients: Cluster, fault_log: FaultLog) -> None:

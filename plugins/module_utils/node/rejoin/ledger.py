@@ -29,11 +29,15 @@ class LedgerFile:
         values = records.read_object(self._path)
         if isinstance(values, Unknown) and not self._path.exists():
             return Ledger()
+        # Release 0.4.0 has stored no "since".
+        values = values if isinstance(values, Unknown) else {"since": 0.0, **values}
         return records.typed_like(Ledger(), values, self._path)
 
     def write(self, attempts: int, outcome: str, message: str = "") -> None:
         """Replace the ledger durably."""
-        records.write(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, time.time()))), 0o644)
+        before, now = self.read(), time.time()
+        since = before.since if isinstance(before, Ledger) and before.since else now
+        records.write(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, now, since))), 0o644)
 
     def locked(self, *, wait: bool = True) -> contextlib.AbstractContextManager[None]:
         """Hold the lock."""

@@ -8,6 +8,7 @@ Pure.
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 
 from ...common.unknown import Unknown
@@ -52,17 +53,26 @@ class Ledger:
 
     :ivar outcome: that of the last run: ``running``, ``failed``, ``waiting``, ``done`` or ``held``.
     :ivar at: when that was written, in Unix time.
+    :ivar since: the same for the first run.
     """
 
     attempts: int = 0
     outcome: str = ""
     message: str = ""
     at: float = 0.0
+    since: float = 0.0
 
     @property
     def unfinished(self) -> bool:
         """Whether an attempt has taken the node out of the cluster, and nothing has brought it back."""
         return self.attempts > 0 and self.outcome not in (DONE, HELD)
+
+
+def waited(ledger: Ledger, now: float) -> float:
+    """Return for how long the node has tried to rejoin. The last attempt waits for no connection slot."""
+    if ledger.attempts >= len(DELAYS) - 1:
+        return math.inf
+    return now - ledger.since if ledger.since else 0.0
 
 
 def _has_passed(seconds: float, ledger: Ledger, now: float) -> bool:

@@ -48,6 +48,7 @@ def attempt(
         if not plan.decide(situation, config.rejoin, before, time.time())[1]:
             return True
         given = {**config.standby, "clone": config.rejoin == "clone", "wal_of": config.cluster}
+        given["waited"] = plan.waited(before, time.time())
         attempts = before.attempts
         try:
             needed = execute(data.check, given)

@@ -34,7 +34,7 @@ from ...common.runner import Runner, output_of, run
 from ...runtime.records import write_json
 from .. import parse
 from ..conninfo import connection_string
-from ..pgdata import backup, beside, record
+from ..pgdata import backup, beside, data_version, has_data, record, version_directories
 from ..session import copy_options
 from ..wal.wal_directory import STAGING
 
@@ -225,6 +225,20 @@ def links(data_directory: Path) -> dict[Path, Path]:
     if not place.is_dir():
         return {}
     return {link: link.readlink() for link in sorted(place.iterdir()) if link.is_symlink()}
+
+
+def expected_bytes(data_directory: Path) -> dict[Path, int]:
+    """Estimate a clone by this node's stopped data; return its bytes by a directory on each file system."""
+    if not has_data(data_directory):
+        return {}
+    version = data_version(data_directory)
+    parts = {data_directory.parent: [data_directory / "base"]}
+    for target in filter(Path.is_dir, links(data_directory).values()):
+        place = next((known for known in parts if known.stat().st_dev == target.stat().st_dev), target)
+        parts.setdefault(place, []).extend(version_directories(target, version))
+    return {
+        place: sum(file.lstat().st_size for top in tops for file in top.rglob("*")) for place, tops in parts.items()
+    }
 
 
 def has_leftovers(data_directory: Path) -> bool:

@@ -24,6 +24,10 @@ from ..model import HALF_REWOUND, Backup, Control, History, Lsn, Position, State
 CRASHED_PRIMARY = frozenset({State.PRIMARY, State.CRASH_RECOVERY, State.STARTING, State.STOPPING})
 
 
+class NoRoomError(PghaError):
+    """A clone is needed, and does not fit beside the old data. Nothing was copied."""
+
+
 class Decision(enum.Enum):
     """What the data directory needs."""
 
@@ -189,15 +193,16 @@ def _refuse_clone(target: Target, source: Source, reason: str, replace_foreign: 
             expected="a list of standby names",
             next_step="set synchronous_standby_names to the node names",
         )
-    _refuse_low_space(target, source)
+    _refuse_low_space(target, source, reason)
 
 
-def _refuse_low_space(target: Target, source: Source) -> None:
+def _refuse_low_space(target: Target, source: Source, reason: str) -> None:
     # With tablespaces the size is spread over several disks, so only ENOSPC during the copy is reliable.
     needed, free = source.size_bytes, target.free_bytes
     if needed and free is not None and free < needed and not source.tablespaces:
-        raise PghaError(
-            f"Not enough disk space for the clone: it needs {needed} bytes, {free} are free.",
+        raise NoRoomError(
+            f"Not enough disk space for the clone: it needs {needed} bytes, {free} are free. A clone is needed because "
+            f"{reason}.",
             expected="space for a second copy, because the old data directory is kept during the clone",
             next_step=room_advice(target.kept),
         )

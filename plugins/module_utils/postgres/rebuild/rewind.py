@@ -26,14 +26,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TextIO
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, one_line
 from ...common.files import sync
 from ...common.runner import Completed, Runner, run
 from ...runtime.records import write_json
 from .. import gateway, parse, pgdata
 from ..config.start_guard import permitted
 from ..conninfo import connection_string
-from ..model import Control, History, Lsn, Position, State
+from ..model import HALF_REWOUND, Control, History, Lsn, Position, State
 from ..session import copy_options
 from ..wal import wal_supply
 from ..wal.wal_files import is_written, position_in, segment_name, segment_on, segments_between, start_of, waldump
@@ -46,9 +46,10 @@ from .plan import Source
 ALL_WAL = 2**31 - 1
 """The maximum of wal_keep_size, in megabytes."""
 RETRY_SECONDS = (1.0, 5.0)
+_FULL = re.compile("(?i)too many (clients|connections)|connection slots")
 _PASSING = re.compile(
     "(?i)connection (refused|reset|timed out)|timeout expired|no route to host|network is unreachable|does not respond"
-    "|too many (clients|connections)|connection slots|database system is|closed the connection|terminating connection"
+    "|max_wal_senders|database system is|closed the connection|terminating connection"
     "|EOF detected|unexpected eof|has been closed unexpectedly"
 )
 CLEAN_SHUTDOWN = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
@@ -66,9 +67,14 @@ class InaccessibleFileError(PghaError):
     """A rewind has to wait until the operator has removed a file. Nothing was changed."""
 
 
+def is_full(error: BaseException) -> bool:
+    """Return whether the primary has refused an ordinary session, which pg_rewind needs, for lack of a slot."""
+    return _FULL.search(one_line(error)) is not None
+
+
 def is_passing(error: PghaError) -> bool:
     """Return whether a failure is that of a connection, and so no reason for a clone."""
-    return _PASSING.search(f"{error.message} {error.said or ''}") is not None
+    return is_full(error) or _PASSING.search(f"{error.message} {error.said or ''}") is not None
 
 
 @dataclass(frozen=True)
@@ -332,7 +338,7 @@ class Rewinder:
                 progress.seek(0)
                 # Without its own error message the output may be incomplete, as on a full disk.
                 if "need to copy" in (said := progress.read()) or "pg_rewind: error" not in said:
-                    raise
+                    raise PghaError(f"{HALF_REWOUND}.", said=failed.said or failed.message) from failed
                 journal.unlink()
                 if not is_passing(failed) and "connection to server" not in said:
                     raise RewindRefusedError(" ".join((failed.said or "").split())) from failed

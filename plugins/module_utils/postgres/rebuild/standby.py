@@ -29,6 +29,7 @@ from . import tablespace_isolation
 from .clone import (
     CloneOptions,
     clone,
+    expected_bytes,
     has_leftovers,
     links,
     locked,
@@ -38,9 +39,21 @@ from .clone import (
 )
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
-from .rewind import CLEAN_SHUTDOWN, InaccessibleFileError, Rewinder, RewindRefusedError, WalGoneError, is_passing
+from .rewind import (
+    CLEAN_SHUTDOWN,
+    InaccessibleFileError,
+    Rewinder,
+    RewindRefusedError,
+    WalGoneError,
+    is_full,
+    is_passing,
+)
 
 CONNECTION = ("host", "port", "user", "sslmode", "sslrootcert")
+NO_SLOT = "clients hold every connection slot of the primary, and pg_rewind needs one"
+CLONE_BYTES_PER_SECOND = 100 * 2**20
+OPERATOR_WAIT_SECONDS = 60.0
+"""An operator's run counts as having waited this long for a connection slot."""
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "data_directory": {"type": "path", "required": True},
@@ -93,7 +106,8 @@ def check_options(given: Mapping[str, Any], data: Path) -> None:
 class Job:
     """One run of pg_basebackup or pg_standby.
 
-    :ivar given: the module's arguments. The automatic rejoin adds ``clone``, whether a clone is allowed.
+    :ivar given: the module's arguments. The automatic rejoin adds ``clone``, whether any clone is allowed, and the
+        seconds that it has ``waited``.
     :ivar log: writes a line to the node's system log, for the operator to watch during a long clone.
     :ivar estimate: report the size of a rewind, if it can be known in advance.
     :ivar restorer: makes the copy in place of pg_basebackup.
@@ -134,7 +148,13 @@ class Job:
         return Rewinder(self.data, self.binaries, login, *settings, archive=self.archive)
 
     def _source(self) -> Source:
-        source = gateway.source(self.login, self.given["catalog_user"], self.given["slot"])
+        try:
+            source = gateway.source(self.login, self.given["catalog_user"], self.given["slot"])
+        except PghaError as failed:
+            if not is_full(failed):
+                raise
+            # The rest needs only replication connections, and this node's own data stands in for the catalog.
+            source = gateway.source(self.login, "", self.given["slot"])
         refuse_source(source, self.given["expected_system_identifier"])
         return source
 
@@ -168,7 +188,9 @@ class Job:
             step = decide(replace(target, rewind_blocker=blocker))
             if cost is not None:
                 step = replace(step, reason=f"{step.reason}; {round(cost / 2**20)} MB to copy")
-        if step.decision is Decision.CLONE and not self.given.get("clone", True):
+        # A clone that only takes the place of a possible rewind discards nothing more than that would have.
+        allowed = self.given.get("clone", True) or target.half_rewound or blocker == NO_SLOT
+        if step.decision is Decision.CLONE and not allowed:
             raise CloneNotAllowedError(step.reason)
         return step, source, target
 
@@ -186,9 +208,24 @@ class Job:
             measurable = self.estimate and not blocker and control.state in CLEAN_SHUTDOWN
             return blocker, self.rewinder.cost() if measurable else None
         except PghaError as failed:
+            if is_full(failed):
+                return self._stop_waiting(failed), None
             if isinstance(failed, InaccessibleFileError) or is_passing(failed):
                 raise
             return str(failed.said or failed), None
+
+    def _stop_waiting(self, refused: BaseException) -> str:
+        """Return the reason for a clone, which needs no slot, once the wait for one has cost as much time as a clone.
+
+        :raises PghaError: it is too early for that.
+        """
+        seconds = sum(expected_bytes(self.data).values()) / CLONE_BYTES_PER_SECOND
+        if self.given.get("waited", OPERATOR_WAIT_SECONDS) > seconds:
+            return NO_SLOT
+        raise PghaError(
+            f"The rewind has to wait: {NO_SLOT}.",
+            next_step="end some sessions and run this again, or clone with -e pgha_rebuild=clone, which needs no slot",
+        ) from refused
 
     @property
     def mapping(self) -> dict[str, str]:
@@ -249,13 +286,16 @@ class Job:
         try:
             done = self.rewinder.rewind(target.control, source.history, utc_stamp(), progress)
         except (WalGoneError, RewindRefusedError) as gone:
-            self.log(f"rewinding is impossible, cloning instead: {gone.message}")
+            self.log(f"rewinding is impossible: {gone.message}")
             return {"rewind_failed": gone.message}
         except (PghaError, OSError) as failed:
-            if not pgdata.half_rewound(self.data):
+            if pgdata.half_rewound(self.data):
+                said = one_line(failed)
+            elif is_full(failed):
+                said = self._stop_waiting(failed)
+            else:
                 raise
-            said = one_line(failed)
-            self.log(f"rewinding failed, cloning instead: {said}")
+            self.log(f"rewinding failed: {said}")
             return {"rewind_failed": said}
         self.log(f"rewound {self.data}; the diverged WAL is in {done['diverged_wal']}")
         return done

@@ -92,3 +92,15 @@ def test_no_earlier_copy_is_deleted_whatever_the_playbooks_keep(monkeypatch, tmp
     monkeypatch.setattr(standby.Job, "converge", lambda job: {"moved_aside": f"keep={job.given['keep']}"})
     done = data.converge({"data_directory": str(tmp_path), "bin_directory": str(tmp_path), "keep": 1})
     assert done.endswith("keep=0")
+
+
+def test_the_wait_for_a_connection_slot_counts_from_the_first_run_and_ends_with_the_last_attempt(tmp_path):
+    (tmp_path / "rejoin.json").write_text('{"attempts": 1, "outcome": "failed", "message": "of 0.4.0", "at": 1.0}')
+    ledger = LedgerFile(tmp_path)
+    assert plan.waited(ledger.read(), 1000) == 0
+    ledger.write(1, plan.FAILED)
+    first = ledger.read().at
+    ledger.write(2, plan.FAILED)
+    assert plan.waited(ledger.read(), first + 60) == 60
+    ledger.write(4, plan.FAILED)
+    assert plan.waited(ledger.read(), first) > 10**9
