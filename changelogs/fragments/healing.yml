@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - status - ``pgha_status_fail_on`` names the level at which the playbook fails.
   - >-
     A former primary whose rewind was interrupted, or that gets no connection slot for one, clones itself if the disk has room. Its
     old data is moved aside. It used to wait for the operator, or for the clients to leave.

@@ -907,6 +907,19 @@ _RUN = {
         default="",
         playbooks=("status",),
     ),
+    "status_fail_on": Variable(
+        "str",
+        "The level at which `status.yml` fails, after it has shown the status and written its files.",
+        spellings.keyword,
+        default="never",
+        choices={
+            "never": "It succeeds in every state of the cluster.",
+            "down": "Writes are down or blocked, there are two primaries, or no node is reachable.",
+            "degraded": "The verdict is not `OK`.",
+            "warning": "The verdict is not `OK`, or there is a warning.",
+        },
+        playbooks=("status",),
+    ),
     "status_html": Variable(
         "path",
         "A file on the controller to which the status is written as an HTML page.",

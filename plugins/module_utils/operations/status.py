@@ -12,13 +12,20 @@ from typing import Any
 
 from ..common.calls import Result, reads
 from ..common.text import status_query
-from ..model.findings import actions, problems
+from ..model.findings import actions, problems, warnings
 from ..stacks.registry import collect, config_of, read_cluster
 from ..status.harm import harm
 from ..status.html import as_html
 from ..status.json_report import as_json
-from ..status.report import assess
+from ..status.report import Health, Status, assess
 from ..status.text import lines
+
+
+def _levels(status: Status) -> list[str]:
+    """Return the values of ``pgha_status_fail_on`` at which this status fails."""
+    if status.health is Health.OK:
+        return ["warning"] if warnings(status.findings) else []
+    return ["warning", "degraded"] if status.health is Health.DEGRADED else ["warning", "degraded", "down"]
 
 
 @reads
@@ -55,6 +62,7 @@ def report(
     return {
         "report": document,
         "lines": lines(status),
+        "levels": _levels(status),
         "harm": [*problems(worse), *(f"Next: {action}" for action in actions(worse))],
         "answer": status_query.query(document, query) if query else "",
     }

@@ -65,3 +65,9 @@ def test_a_run_fails_if_the_primary_that_it_found_stays_away(tmp_path):
     done = status(tmp_path, "-i", str(found), __pgha_recovery_seconds=3)
     assert done.returncode == 2, done.stdout
     assert "worse than it found it:\\nno node is reachable" in done.stdout
+
+
+def test_the_user_names_the_level_at_which_it_fails(tmp_path):
+    done = status(tmp_path, pgha_status_fail_on="down", pgha_status_file="status.json")
+    assert done.returncode == 2 and "pgha_status_fail_on is down, and the status is: " in done.stdout, done.stdout
+    assert (tmp_path / "status.json").exists()

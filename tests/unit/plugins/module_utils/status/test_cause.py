@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.control import why
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import status as playbook
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import plan_failover
 from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import crm_of
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import observe, status
@@ -14,6 +15,7 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.tes
     EXPECTED,
     crm,
     gone,
+    node,
     primary,
     standby,
 )
@@ -69,3 +71,19 @@ def test_a_standby_without_a_wal_sender_is_not_sent_to_a_rebuild(limit, locked_o
     assert (report["problems"][0] == cause) is locked_out
     assert ("raise max_wal_senders" in report["next"][0]) is locked_out
     assert ("rebuild_standby" in str(report["next"])) is not locked_out
+
+
+def levels(*servers):
+    observed = [vars(server) | {"stack": "pacemaker"} for server in servers]
+    return playbook.report(observed, {**vars(EXPECTED), "fenced": ["n1", "n2"]})["levels"]
+
+
+def test_the_levels_at_which_the_status_playbook_fails():
+    view = crm(nodes=[node("n1"), node("n2", online=False)])
+    slot = {"name": "mine", "type": "logical"}
+    assert levels(primary("n1"), standby("n2")) == []
+    assert levels(replace(primary("n1"), postgres={**primary("n1").postgres, "slots": [slot]}), standby("n2")) == [
+        "warning"
+    ]
+    assert levels(primary("n1", [], crm=view), gone("n2")) == ["warning", "degraded"]
+    assert levels(gone("n1"), gone("n2")) == ["warning", "degraded", "down"]
