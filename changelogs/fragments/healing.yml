@@ -8,6 +8,7 @@ minor_changes:
     While writes are down or blocked, ``pgha why`` and the status begin with the cause and the one next step. After a primary is
     lost together with its fence device, they and ``failover.yml`` name ``pgha failover --peer-is-off``.
 bugfixes:
+  - Right after ``pgha switchover``, ``pgha status`` could still say ``NOT REDUNDANT``.
   - >-
     Status advised a rebuild of a standby that was only locked out because other clients had every WAL sender. It now reports
     ``wal_senders_exhausted``.

@@ -9,13 +9,18 @@ import argparse
 import contextlib
 import json
 import sys
+import time
 import uuid
 from collections.abc import Callable
 from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
+from ..common.wait import wait_until
 from ..model.cluster import ClusterState
+from ..node.state import snapshot
 from .channel import Settings, connect
+
+PUBLISH_SECONDS = 10.0
 
 
 def _print(line: str) -> None:
@@ -49,6 +54,18 @@ def why(options: argparse.Namespace, settings: Settings, *, observed: bool) -> N
     _print(json.dumps(answer, indent=2) if options.json else "\n".join(lines(answer)))
 
 
+def wait_until_published(primary: str, seconds: float = PUBLISH_SECONDS) -> None:
+    """Wait until ``pgha status`` shows the result of an operation. pgha-observer learns of it a moment later."""
+
+    def published() -> bool:
+        state = snapshot.read(time.monotonic())
+        return state is None or (state.redundant and state.manager.primary == primary)
+
+    # After that, it has a reason of its own to call the cluster not redundant.
+    with contextlib.suppress(PghaError):
+        wait_until(published, time.monotonic() + seconds, "pgha-observer has published the new roles", 0.05)
+
+
 def switchover(options: argparse.Namespace, settings: Settings) -> None:
     """Have this node's pgha-control switch over, and show its progress."""
     accepted = [code.strip() for codes in options.accept for code in codes.split(",") if code.strip()]
@@ -70,7 +87,8 @@ def switchover(options: argparse.Namespace, settings: Settings) -> None:
         _confirm(f"Switch {settings.expected['cluster']} over from {plan['primary']} to {plan['target']}?")
         # The answer may have taken hours, so everything is checked again.
         request |= {"primary": plan["primary"], "target": plan["target"]}
-    call(check=False)
+    if (plan := call(check=False))["needed"]:
+        wait_until_published(plan["target"])
 
 
 def _plan(settings: Settings, judge: Callable[[ClusterState], dict[str, Any]]) -> dict[str, Any]:

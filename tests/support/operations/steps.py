@@ -164,6 +164,8 @@ def must_fail_over_without_a_peer(application: Application) -> None:
         old, new = run.primary, run.standby
         with faults.bmc_blind(old), faults.power_cut(old):
             wait_until(lambda: "fencing" in new.ssh("pgha events -n 5").stdout, 120, "the fencing has failed")
+            cause, step = new.must("pgha why", timeout=60).splitlines()[:2]
+            assert "not confirmed to be off" in cause and step.endswith("pgha failover --peer-is-off"), (cause, step)
             assert "every acknowledged commit" in new.must("pgha failover --check", timeout=60)
             assert cluster.roles()[new.name] == "standby"
             assert "is the primary" in new.must("pgha failover --peer-is-off --yes", timeout=300)
