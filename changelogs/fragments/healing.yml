@@ -1,5 +1,9 @@
 ---
 minor_changes:
+  - >-
+    If logical replication clients have taken the WAL senders that a node needs, the primary disconnects the newest of them, with
+    the alert ``wal_sender_freed``. Their slots keep their changes.
+  - The warning and alert ``packets_lost`` names a replication link that loses more than 4 % of its packets.
   - status - ``pgha_status_fail_on`` names the level at which the playbook fails.
   - >-
     A former primary whose rewind was interrupted, or that gets no connection slot for one, clones itself if the disk has room. Its

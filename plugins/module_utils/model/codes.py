@@ -114,6 +114,7 @@ class Code(enum.Enum):
     )
     REPLAY_LAGGING = (Topic.REPLICATION, _PROBLEM, "WAL replay on a standby is paused, or 5 minutes behind.")
     COMMITS_SLOW = (Topic.REPLICATION, _WARNING, "Commits wait for the standby for over 100 ms on average.")
+    PACKETS_LOST = (Topic.REPLICATION, _WARNING, "The replication link loses more than 4 % of its packets.")
     WRITES_BLOCKED = (Topic.REPLICATION, _CRITICAL, "Commits on the primary are waiting for a standby that is down.")
     STRICT_MODE_NOT_ENFORCED = (Topic.REPLICATION, _PROBLEM, "The mode is strict, but synchronous replication is off.")
 

@@ -20,7 +20,14 @@ from .move import MoveView
 from .rehearsal import Obstacle
 from .site import SiteView
 
-AILMENTS = (Code.DISK_HUNG, Code.DISK_FAILING, Code.PROCESS_STOPPED, Code.NODE_SICK, Code.COMMITS_SLOW)
+AILMENTS = (
+    Code.DISK_HUNG,
+    Code.DISK_FAILING,
+    Code.PROCESS_STOPPED,
+    Code.NODE_SICK,
+    Code.COMMITS_SLOW,
+    Code.PACKETS_LOST,
+)
 EXPIRY_SECONDS = 30 * 86400
 REPLAY_SECONDS = 300
 XID_LIMIT, XID_WARNING, XID_CRITICAL = 2**31, 2**30, 40_000_000

@@ -43,6 +43,7 @@ from .rehearsal.run import LOW_LIMITS, Rehearsal
 from .rehearsal.watch import RehearsalWatch
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
+from .senders import SenderRoom
 from .state import site_view, vitals
 from .state.ailments import Ailments
 from .state.replay import ReplayRate
@@ -142,6 +143,7 @@ class Observer:
         self._replay, self._restarted_at = ReplayRate(), -math.inf
         self._ailment_events = vitals.ProblemEvents(config.name)
         self._remedies: deque[events.Event] = deque()
+        self._senders = SenderRoom(config)
         self._site: dict[str, Any] = {}
         self._idle = False
         # Queues, because each of these values may be an event.
@@ -215,7 +217,7 @@ class Observer:
             self._watch.poll(ask, primary=self._seen.state == self._view.role == PRIMARY)
 
     def _remedy(self, probe: PostgresProbe) -> Iterator[events.Event]:
-        """End two states that lead to an outage, and that no cluster manager would."""
+        """End the states that lead to an outage, and that no cluster manager would."""
         name, stopping = self._config.name, probe.processes.status() == "stopping"
         # Only a smart shutdown lets a session answer twice. It admits no client, and our own sessions never end.
         if stopping and self._stopping and not self._view.paused:
@@ -226,6 +228,8 @@ class Observer:
         if probe.row and not probe.row.recovering:
             for text in slots.make_room(probe.link, probe.row, self._config):
                 yield events.Event(events.Kind.SLOT_DROPPED, name, text)
+            for text in self._senders.make(probe.link, probe.row, {} if self._view.paused else self._view.members):
+                yield events.Event(events.Kind.WAL_SENDER_FREED, name, text)
 
     def _poll_manager(self) -> float:
         poll, before, began = self._of_manager, (self._view, self._situation), self._clock()

@@ -79,6 +79,7 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         **dict.fromkeys((Code.DISK_HUNG, Code.DISK_FAILING, Code.NODE_SICK), "repair it: docs/runbooks/sick_node.md"),
         Code.PROCESS_STOPPED: f"on {node.name}: kill -CONT <pid>",
         Code.COMMITS_SLOW: "check the standby's disk, and the replication link for packet loss",
+        Code.PACKETS_LOST: "check the cables and switches of the replication link: ping -f -c 1000 <the other node>",
         Code.DISK_NEARLY_FULL: FREE_SPACE,
         Code.KEPT_DATA: FREE_SPACE,
         **dict.fromkeys((Code.TRANSACTION_IDS_LOW, Code.TRANSACTION_IDS_EXHAUSTED), f"on {node.name}: {freeze}"),

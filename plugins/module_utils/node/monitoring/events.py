@@ -76,6 +76,7 @@ class Kind(enum.Enum):
     PROCESS_STOPPED = ("critical", "A process of PostgreSQL or of the cluster is suspended by a signal.")
     NODE_SICK = ("critical", "A node was replaced or fenced for being sick; `text` says why.")
     COMMITS_SLOW = ("warning", "Commits wait for the standby for over 100 ms on average.")
+    PACKETS_LOST = ("warning", "The replication link loses more than 4 % of its packets.")
     REHEARSAL_FAILED = (
         "critical",
         "A promotion, restart, reboot or rejoin would fail; `text` has the cause and the fix.",
@@ -84,6 +85,7 @@ class Kind(enum.Enum):
     TRANSACTION_IDS_EXHAUSTED = ("critical", "Fewer than 40 million are left, and writes stop at 3 million.")
     PROBLEM_ENDED = ("info", "One of the problems from `data_damaged` on has ended.")
     SLOT_DROPPED = ("critical", "The slot of a standby was dropped, before its WAL filled the primary's disk.")
+    WAL_SENDER_FREED = ("warning", "A logical replication client was disconnected, because a node needs a WAL sender.")
     SETTINGS_REPAIRED = ("warning", "A replication setting was put right, or a standby restarted for higher limits.")
     SHUTDOWN_COMPLETED = ("warning", "A smart shutdown, which waits for every session, was turned into a fast one.")
     SUBSCRIPTION_PROTECTED = ("info", "A subscription was given `synchronous_commit = on`.")

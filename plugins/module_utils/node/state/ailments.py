@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names what makes a node sick, on every stack: its disks, suspended processes, and slow commits."""
+"""Names what makes a node sick, on every stack: its disks, suspended processes, slow commits and lost packets."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from ...postgres.local.poll import Row
 from ...postgres.local.processes import Processes
 from ...runtime.loop import Worker
 from ..config import NodeConfig
+from .packet_loss import PacketLoss
 
 SEARCH_SECONDS = 4.0
 SLOW_COMMIT_SECONDS, COMMIT_SAMPLES = 0.1, 20
@@ -66,7 +67,12 @@ class Ailments:
         self._backlog, self._waits = Backlog(config.tolerance), deque[float](maxlen=COMMIT_SAMPLES)
         self._slow = False
         self.commit_seconds: float | None = None
-        self.workers = {"disks": self._disks.worker, "processes": Worker("processes", self._search)}
+        self._loss = PacketLoss(config)
+        self.workers = {
+            "disks": self._disks.worker,
+            "processes": Worker("processes", self._search),
+            "packets": Worker("packets", self._loss.poll),
+        }
 
     def _search(self) -> float:
         now = time.monotonic()
@@ -100,6 +106,7 @@ class Ailments:
         disk_probe.publish(disks, self._published)
         limits = {True: tolerance + disk_probe.PROBE_SECONDS, False: hang_seconds(tolerance)}
         wait = f"commits on {name} wait {(self.commit_seconds or 0) * 1000:.0f} ms for a standby, on average"
+        lost = f"{self._loss.share * 100:.0f} % of the replication packets that {name} sends are lost"
         found = {
             Code.DISK_HUNG: [
                 disk.describe(name, now) for disk in disks if disk.stalled_for(now) > limits[disk.counted]
@@ -108,5 +115,6 @@ class Ailments:
             Code.PROCESS_STOPPED: [f"{process} on {name} is suspended" for process in self._lasting[:5]],
             Code.NODE_SICK: [f"{node} was sick: {why}" for node, why in sick.items()],
             Code.COMMITS_SLOW: [wait] if self._slow else [],
+            Code.PACKETS_LOST: [lost] if self._loss.share else [],
         }
         return {code.code: "; ".join(messages) for code, messages in found.items() if messages}
