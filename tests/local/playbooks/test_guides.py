@@ -66,8 +66,8 @@ def provide_certificates(inventory, example):
             write(inventory / path.replace("{{ inventory_dir }}", "."), text)
 
 
-def edited(inventory, base, text):
-    """Copy an example inventory, and add the text to it as a reader would."""
+def prepare(inventory, base, text):
+    """Copy an example inventory, and give it what the text around an example asks for."""
     shutil.copytree(PROJECT / f"inventories/example_{base}", inventory)
     for path in inventory.rglob("*.yml"):
         filled = re.sub(r'(?m)^(vault_\w+): ""', r"\1: Hush", path.read_text())
@@ -75,14 +75,19 @@ def edited(inventory, base, text):
             filled = filled.replace(address, in_zone)
         path.write_text(filled)
     add(inventory / "vault.yml", {"all": {"vars": dict.fromkeys(re.findall(r"vault_\w+", text), "Hush")}})
-    example = yaml.safe_load(text)
-    provide_certificates(inventory, example)
     if "repository: host" in text:
         add(inventory / "repository.yml", {"pgha_backup": {"hosts": {"vote1": None}}})
     if "fence_scsi" in text:
         add(inventory / "group_vars/all.yml", {"pgha_storage": "shared"})
         for node, own in {"db1": text, "db2": text.replace("db1", "db2").replace(".111", ".112")}.items():
             add(inventory / f"host_vars/{node}.yml", {"pgha_disk": "/dev/disk/by-id/scsi-1", **yaml.safe_load(own)})
+
+
+def edited(inventory, base, text):
+    """Return an example inventory with the text added to it, as a reader would."""
+    example = yaml.safe_load(text)
+    prepare(inventory, base, text)
+    provide_certificates(inventory, example)
     for key, value in example.items():
         if isinstance(value, dict) and value.keys() & {"hosts", "vars"} and not key.startswith("pgha_standby"):
             add(inventory / "more.yml", {key: value})
