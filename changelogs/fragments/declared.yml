@@ -3,6 +3,7 @@ minor_changes:
   - >-
     ``pgha_databases`` takes ``schemas`` and ``settings``, and ``pgha_users`` takes ``settings`` and ``database_settings``. With ``default_for``, a
     privilege also covers the tables, sequences or functions that are created later.
+  - A webhook can be reached through an HTTP proxy, with ``webhook_proxy`` in ``pgha_hooks``.
 bugfixes:
   - >-
     A deploy no longer fails on an extension whose library has just been added to ``shared_preload_libraries``. It names the restart that the extension

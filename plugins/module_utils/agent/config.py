@@ -52,11 +52,13 @@ class Hooks:
     :ivar command: a program that receives the event as JSON on standard input.
     :ivar webhook: a URL that receives the event as JSON.
     :ivar mail: a mail address, reached through the local MTA.
+    :ivar webhook_proxy: the URL of an HTTP proxy for the webhook.
     """
 
     command: str = ""
     webhook: str = ""
     mail: str = ""
+    webhook_proxy: str = ""
 
 
 @dataclass(frozen=True)

@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import shlex
 import subprocess
 import time
+from collections.abc import Mapping
 from typing import Any
+from urllib.parse import unquote, urlsplit
 
 COMMAND_SECONDS = 10.0
 WEBHOOK_SECONDS = 5.0
@@ -19,15 +22,38 @@ SENDMAIL = "/usr/sbin/sendmail"
 Data = dict[str, Any]
 
 
-def deliver(hook: str, target: str, event: Data, sendmail: str = SENDMAIL) -> None:
+def targets_of(hooks: Mapping[str, str]) -> dict[str, str]:
+    """Return those hooks of ``pgha_hooks`` that are set."""
+    return {name: hooks[name] for name in ("command", "webhook", "mail") if hooks.get(name)}
+
+
+def parse_proxy(proxy: str) -> tuple[str, int, dict[str, str]]:
+    """Return the host and port of an HTTP proxy, and the headers that log in to it.
+
+    :raises ValueError: it is no such URL. The message does not quote it, because it may have a password.
+    """
+    wrong = ValueError("the webhook_proxy must be a URL such as http://proxy:3128 or http://user:password@proxy:3128")
+    try:
+        url = urlsplit(proxy)
+        port = url.port or 80
+    except ValueError:
+        raise wrong from None
+    if url.scheme != "http" or not url.hostname or url.path.strip("/") or url.query or url.fragment or " " in proxy:
+        raise wrong
+    login = base64.b64encode(f"{unquote(url.username or '')}:{unquote(url.password or '')}".encode()).decode()
+    return url.hostname, port, {"Proxy-Authorization": f"Basic {login}"} if url.username else {}
+
+
+def deliver(hook: str, target: str, event: Data, sendmail: str = SENDMAIL, *, proxy: str = "") -> None:
     """Deliver an event, and raise whatever goes wrong.
 
     :param hook: ``command``, ``webhook`` or ``mail``.
+    :param proxy: the URL of an HTTP proxy for the webhook.
     """
     if hook == "command":
         _run(shlex.split(target), json.dumps(event) + "\n", COMMAND_SECONDS)
     elif hook == "webhook":
-        _post(target, event)
+        _post(target, event, proxy)
     else:
         _run([sendmail, "-t", "-i"], mail_of(target, event), MAIL_SECONDS)
 
@@ -47,19 +73,24 @@ def _run(argv: list[str], text: str, seconds: float) -> None:
         raise OSError(f"exit status {done.returncode}, {done.stderr.strip()[:200]}")
 
 
-def _post(address: str, event: Data) -> None:
-    # These are slow to import, and few nodes need them.
+def _post(address: str, event: Data, proxy: str) -> None:
+    # This is slow to import, and few nodes need it.
     from http.client import HTTPConnection, HTTPSConnection  # noqa: PLC0415
-    from urllib.parse import urlsplit  # noqa: PLC0415
 
     url = urlsplit(address)
     kind = {"http": HTTPConnection, "https": HTTPSConnection}.get(url.scheme)
     if kind is None or not url.hostname:
         raise OSError("the webhook is not an HTTP or HTTPS URL")
-    connection = kind(url.hostname, url.port, timeout=WEBHOOK_SECONDS)
+    target = f"{url.path or '/'}?{url.query}" if url.query else url.path or "/"
+    headers = {"Content-Type": "application/json"}
+    host, port, login = parse_proxy(proxy) if proxy else (url.hostname, url.port, {})
+    connection = kind(host, port, timeout=WEBHOOK_SECONDS)
+    if proxy and url.scheme == "https":
+        connection.set_tunnel(url.hostname, url.port, login)
+    elif proxy:
+        target, headers = f"http://{url.netloc.rpartition('@')[2]}{target}", headers | login
     try:
-        target = f"{url.path or '/'}?{url.query}" if url.query else url.path or "/"
-        connection.request("POST", target, json.dumps(event), {"Content-Type": "application/json"})
+        connection.request("POST", target, json.dumps(event), headers)
         answer = connection.getresponse()
         if not 200 <= answer.status < 300:
             # Only the host: the rest of the URL is often its password.

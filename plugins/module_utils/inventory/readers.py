@@ -84,7 +84,7 @@ def _recipients(value: Any) -> str:
 
 def hooks(value: Any) -> Any:
     """Read the notification hooks."""
-    return fields(value, command=_command, webhook=spellings.text, mail=_recipients)
+    return fields(value, command=_command, webhook=spellings.text, webhook_proxy=spellings.text, mail=_recipients)
 
 
 def _seconds(value: Any) -> Any:

@@ -258,6 +258,7 @@ _CLUSTER = {
         keys={
             "command": Key("str", "A program with arguments. It receives the event as JSON on standard input."),
             "webhook": Key("str", "A URL that receives the event as JSON."),
+            "webhook_proxy": Key("str", "The HTTP proxy that the webhook is reached through, as a URL."),
             "mail": Key("str", "One or more addresses, reached through the local MTA."),
         },
         may_differ=True,

@@ -36,7 +36,8 @@ class Dispatcher:
     """
 
     def __init__(self, targets: Mapping[str, str], user: str, program: Sequence[str] = (NOTIFY,)) -> None:
-        self._targets, self._user, self._program = {name: one for name, one in targets.items() if one}, user, program
+        self._targets, self._user, self._program = hooks.targets_of(targets), user, program
+        self._proxy = targets.get("webhook_proxy", "")
         self._running: dict[str, list[subprocess.Popen[bytes]]] = {name: [] for name in self._targets}
 
     def reap(self) -> None:
@@ -51,8 +52,9 @@ class Dispatcher:
             if len(self._running[name]) >= MAX_DELIVERIES:
                 LOG.warning("the alert hook %s is still busy with %d events; this one is dropped", name, MAX_DELIVERIES)
                 continue
+            order = {"hook": name, "target": target, "event": event, "proxy": self._proxy}
             try:
-                self._running[name].append(self._start({"hook": name, "target": target, "event": event}))
+                self._running[name].append(self._start(order))
             except (OSError, KeyError) as error:
                 LOG.warning("the alert hook %s could not be started: %s", name, error)
 
@@ -83,7 +85,8 @@ def main(_arguments: Sequence[str]) -> int:
     """The program pgha-notify: deliver the event on standard input to one hook."""
     order = json.load(sys.stdin)
     try:
-        hooks.deliver(order["hook"], order["target"], order["event"])
+        # During a deploy, the observer may still be of release 0.4.0, which names no proxy.
+        hooks.deliver(order["hook"], order["target"], order["event"], proxy=order.get("proxy", ""))
     except Exception as error:
         # An operator's program or a web server can fail in any way.
         sys.stderr.write(f"the alert hook {order['hook']} failed: {error}\n")

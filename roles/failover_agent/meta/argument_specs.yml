@@ -144,6 +144,9 @@ argument_specs:
           webhook:
             type: str
             description: A URL that receives the event as JSON.
+          webhook_proxy:
+            type: str
+            description: The HTTP proxy that the webhook is reached through, as a URL.
           mail:
             type: str
             description: A mail address, reached through the local MTA.

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Callable
 from dataclasses import asdict
 
-from ...common.hooks import SENDMAIL, Data, deliver
+from ...common.hooks import SENDMAIL, Data, deliver, targets_of
 from ..config import Hooks
 
 WAITING = 100
@@ -27,9 +27,9 @@ class Alerts:
     def __init__(
         self, hooks: Hooks, server: str, failed: Callable[[str], None], *, cluster: str = "", sendmail: str = SENDMAIL
     ) -> None:
-        self._failed, self._sendmail = failed, sendmail
+        self._failed, self._sendmail, self._proxy = failed, sendmail, hooks.webhook_proxy
         self._origin = {"cluster": cluster, "server": server, "node": server}
-        targets = {name: target for name, target in asdict(hooks).items() if target}
+        targets = targets_of(asdict(hooks))
         self._queues: dict[str, queue.Queue[Data]] = {name: queue.Queue(WAITING) for name in targets}
         for name, target in targets.items():
             # A daemon thread, so that shutdown does not wait for a web server.
@@ -48,7 +48,7 @@ class Alerts:
         while True:
             event = self._queues[name].get()
             try:
-                deliver(name, target, event, self._sendmail)
+                deliver(name, target, event, self._sendmail, proxy=self._proxy)
             except Exception as error:
                 # No failure of an operator's program or a web server may end this thread.
                 self._failed(f"the alert hook {name} failed: {error}")
