@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ..model.advice import RECHECK
 from ..model.cluster import ClusterState, Evidence, NodeState
@@ -124,8 +123,14 @@ def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
         yield from _without_standby(cluster, primary)
 
 
+def more_senders(cluster: ClusterState) -> str:
+    """Return how to get more WAL senders."""
+    play = cluster.config.play
+    return f"raise max_wal_senders in pgha_postgresql_settings, and run {play('deploy')} and {play('rolling_restart')}"
+
+
 def _senders_exhausted(cluster: ClusterState, primary: NodeState, locked_out: list[str]) -> Finding:
-    senders, play = primary.replication.replicas, cluster.config.play
+    senders = primary.replication.replicas
     own = {node.name.lower() for node in cluster.nodes}
     others = sorted({one.name or "unnamed clients" for one in senders if one.name.lower() not in own})
     return Finding(
@@ -133,8 +138,7 @@ def _senders_exhausted(cluster: ClusterState, primary: NodeState, locked_out: li
         f"{' and '.join(locked_out)} cannot stream, because all {len(senders)} WAL senders of {primary.name} "
         f"(max_wal_senders) are in use, by {', '.join(others[:5])}{' and others' if len(others) > 5 else ''}",
         f"stop one of those clients, or two if a node needs a clone: on {primary.name}, SELECT * FROM "
-        "pg_stat_replication lists them. To have room for all, then raise max_wal_senders in pgha_postgresql_settings, "
-        f"and run {play('deploy')} and {play('rolling_restart')}",
+        f"pg_stat_replication lists them. To have room for all, then {more_senders(cluster)}",
     )
 
 
@@ -148,10 +152,7 @@ def revise(cluster: ClusterState, findings: list[Finding]) -> list[Finding]:
     if not (locked_out := [node.name for node in absent if node.reached and node.member.online]):
         return findings
     found = _senders_exhausted(cluster, primary, locked_out)
-    # The rehearsal's login is refused too, and no deploy would change that.
-    refused = [one for one in findings if one.code is Code.REHEARSAL_FAILED and "max_wal_senders" in one.message]
-    kept = [replace(one, action="") if one in refused else one for one in findings]
-    return [found, *withdraw(cluster, kept, "rebuild_standby", locked_out)]
+    return [found, *withdraw(cluster, findings, "rebuild_standby", locked_out)]
 
 
 def _without_standby(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:

@@ -15,6 +15,7 @@ from ..model.findings import Finding
 from ..model.rehearsal import Obstacle
 from ..model.vitals import is_nearly_full
 from . import site
+from .replication import more_senders
 
 FREE_SPACE = 'docs/runbooks/status.md, "A disk is full", lists what can be deleted'
 
@@ -103,9 +104,9 @@ def rehearsals(cluster: ClusterState) -> Iterator[Finding]:
     for node in cluster.nodes:
         for obstacle in (Obstacle(**one) for one in node.vitals.obstacles):
             if not (obstacle.setting and node.settings.assignments):
-                yield Finding(
-                    Code.REHEARSAL_FAILED, obstacle.describe(node.name), obstacle.fix or cluster.config.play("deploy")
-                )
+                refused = "exceeds max_wal_senders" in obstacle.cause
+                usual = more_senders(cluster) if refused else cluster.config.play("deploy")
+                yield Finding(Code.REHEARSAL_FAILED, obstacle.describe(node.name), obstacle.fix or usual)
 
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:

@@ -6,10 +6,13 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.control import why
+from ansible_collections.pgha.cluster.plugins.module_utils.model.rehearsal import REJOIN, Obstacle
+from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import status as playbook
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import plan_failover
+from ansible_collections.pgha.cluster.plugins.module_utils.status import vitals
 from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import crm_of
-from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import observe, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control import test_facts as agents
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
@@ -71,6 +74,13 @@ def test_a_standby_without_a_wal_sender_is_not_sent_to_a_rebuild(limit, locked_o
     assert (report["problems"][0] == cause) is locked_out
     assert ("raise max_wal_senders" in report["next"][0]) is locked_out
     assert ("rebuild_standby" in str(report["next"])) is not locked_out
+
+
+def test_a_rehearsal_that_finds_no_wal_sender_is_not_sent_to_a_mere_deploy():
+    cause = "pgha_replication cannot log in on n1: number of requested standby connections exceeds max_wal_senders"
+    refused = replace(node_state("n2", "standby"), vitals=Vitals(obstacles=[Obstacle(REJOIN, cause)._asdict()]))
+    (found,) = vitals.rehearsals(cluster_of([refused]))
+    assert found.action.startswith("raise max_wal_senders")
 
 
 def levels(*servers):
