@@ -27,6 +27,9 @@ def shortcut(action: str, run_directory: str = requests.RUN_DIRECTORY) -> int | 
         and not demoted
         and (answer := requests.ask(f"{run_directory}/socket", requests.PROMOTE, None))
     ):
+        if answer == requests.STOPPED:
+            # It may need a start with higher limits.
+            return None
         if answer != requests.OK:
             sys.stderr.write(f"ocf-exit-reason:Not promoted: {answer}\n")
         return int(answer != requests.OK)

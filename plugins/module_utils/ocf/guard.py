@@ -175,6 +175,8 @@ class Guard:
             report_failure("postgresql", self._settings.name, why)
 
     def _refusal(self, o: Observation, promotion: Promotion) -> str:
+        if o.own.postgres is Postgres.STOPPED:
+            return requests.STOPPED
         if o.own.postgres is not Postgres.STANDBY:
             return f"PostgreSQL is {o.own.postgres}"
         row = self._node and self._node.row

@@ -14,6 +14,8 @@ PROMOTE = "promote"
 """Win an election and promote PostgreSQL. With a term as argument, only while no later one has begun."""
 REFRESH = "refresh"
 """Read the other nodes' reports, and bring the record and the node attributes up to date."""
+STOPPED = "PostgreSQL is stopped"
+"""The refusal of a promotion during which the postmaster has exited."""
 
 
 def ask(place: str | os.PathLike[str], request: str, seconds: float | None) -> str | None:

@@ -178,20 +178,32 @@ class Resource:
             self._store.demoted.touch()
         return Exit.SUCCESS
 
-    def promote(self) -> Exit:
-        """Let pgha-guard hold the election and promote PostgreSQL."""
-        if self._store.demoted.exists():
-            self.start()
+    def _ask_for_promotion(self) -> str:
         gives_up = time.monotonic() + GUARD_SECONDS
         while True:
             asked = time.monotonic()
             if (answer := requests.ask(self._store.socket, requests.PROMOTE, self._left())) is not None:
-                break
+                return answer
             # systemd restarts it, also in the middle of a long replay.
             gives_up += time.monotonic() - asked
             if time.monotonic() > min(gives_up, self._ends):
                 raise PghaError("Not promoted: pgha-guard does not answer")
             time.sleep(0.1)
+
+    def _has_died_of_low_limits(self) -> bool:
+        """A standby whose WAL needs higher limits than it runs with pauses its replay, and exits at a promotion."""
+        from ..postgres.local.limits import lacking  # noqa: PLC0415  # too slow for the actions of a failover
+
+        return self._processes.postmaster() is None and bool(lacking(self._instance, self._run))
+
+    def promote(self) -> Exit:
+        """Let pgha-guard hold the election and promote PostgreSQL."""
+        if self._store.demoted.exists():
+            self.start()
+        if (answer := self._ask_for_promotion()) == requests.STOPPED and self._has_died_of_low_limits():
+            # After a failed promotion Pacemaker would not start it again until the failure timeout.
+            self.start()
+            answer = self._ask_for_promotion()
         if answer != requests.OK:
             raise PghaError(f"Not promoted: {answer}")
         return Exit.SUCCESS

@@ -154,6 +154,25 @@ def test_a_frozen_client_does_not_delay_the_stop_and_every_start_is_that_of_a_st
     assert shown.split() == ["t", "latest", "5MB"]
 
 
+def test_a_standby_whose_wal_needs_a_higher_limit_is_promoted_at_the_first_attempt(node):
+    node.must("start")
+    source = node.server.beside("n2")
+    node.server.must("pg_basebackup", "-D", source.data, "-c", "fast", "--no-sync")
+    (source.data / "standby.signal").unlink()
+    source.start("max_connections = 20", "synchronous_standby_names = ''")
+    source.stop()
+    for segment in (source.data / "pg_wal").glob("0*"):
+        node.server.must("/bin/cp", segment, node.server.data / "pg_wal")
+    node.server.sql("SELECT pg_reload_conf()")
+    wait_until(lambda: node.server.sql("SELECT pg_is_wal_replay_paused()") == "t", 30, "its replay is paused")
+    with node.guard():
+        wait_until(lambda: requests.ask(node.store.socket, requests.REFRESH, 30), 60, "pgha-guard answers")
+        assert entry.shortcut("promote", node.settings.run_directory) is None
+        assert Processes(node.server.data).postmaster() is None
+        node.must("promote")
+    assert node.server.sql("SELECT pg_is_in_recovery(), current_setting('max_connections')") == "f|20"
+
+
 def test_a_limit_is_lowered_only_by_a_restart_in_place(node):
     node.promote()
     node.server.sql("ALTER SYSTEM SET max_connections = 8")
