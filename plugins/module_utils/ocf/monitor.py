@@ -116,7 +116,5 @@ class Monitor:
             if connected:
                 promotion.request(self.link, lambda: self.link.ask(promotion.TERMINATE_BLOCKERS))
                 return
-        if not self.processes.is_standby():
-            return
-        argv = [self._instance.program("pg_ctl"), "promote", "--no-wait", "-D", self._instance.data_directory]
-        self._tools(argv, timeout=QUERY_SECONDS * 5)
+        if self.processes.is_standby():
+            promotion.signal(self._instance, self._tools)

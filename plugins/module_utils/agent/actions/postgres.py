@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
+from ...common.system import systemd
 from ...common.wait import poll_until
 from ...postgres.gateway import CHECKPOINT_SECONDS, QUERY_SECONDS
 from ...postgres.local import promotion, slots
@@ -34,6 +35,8 @@ CONNECT_RETRY_SECONDS = 0.1
 COMMAND_SECONDS = 20.0
 BEGIN_SECONDS = 10.0
 """The timeout for the postmaster to appear after a start."""
+JOB_SECONDS = 0.5
+"""The interval at which systemd is asked meanwhile whether it is still starting the unit."""
 OPEN_SECONDS = 600.0
 """The timeout for a starting server to accept connections; it may have a lot of WAL to replay."""
 CLEAN_SHUTDOWN_SECONDS = 60.0
@@ -42,6 +45,8 @@ QUICK_SECONDS = 3.0
 SIGQUIT_SECONDS = 2.0
 END_SECONDS = 5.0
 PROMOTE_SECONDS = 60.0
+NO_SESSION_SECONDS = 5.0
+"""A standby that answers no new connection for this long is promoted without one."""
 
 RELOAD = "SELECT pg_reload_conf()"
 RESET = "ALTER SYSTEM RESET synchronous_standby_names"
@@ -53,6 +58,10 @@ POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
 
 class LockedOutError(PghaError):
     """The agent's role cannot log in, or lacks a privilege."""
+
+
+class NoSessionError(PghaError):
+    """New connections wait. A standby keeps the catalog locks of a lost primary until it is promoted."""
 
 
 class LocalPostgres:
@@ -87,6 +96,13 @@ class LocalPostgres:
     def systemctl(self, *arguments: str) -> Completed:
         """Run systemctl on PostgreSQL's unit."""
         return self._runner([*SYSTEMCTL, *arguments, self.settings.instance.unit], timeout=COMMAND_SECONDS)
+
+    def unit_is_idle(self) -> bool:
+        """Return whether systemd is known to have no job for PostgreSQL's unit."""
+        unit = self.settings.instance.unit
+        with contextlib.suppress(PghaError):
+            return not systemd.properties_of(unit, systemd.show(self._runner, unit, ["Job"]), ["Job"])["Job"]
+        return False
 
     def kill_hung(self) -> None:
         """Kill a PostgreSQL that acts on no signal. This starts no program, which a hung disk might not deliver."""
@@ -180,12 +196,26 @@ class PostgresAction:
             done = self._server.systemctl("start", "--no-block")
             if done.rc != 0:
                 raise PghaError(f"{self._settings.instance.unit} cannot be started.", said=done.stderr)
-            self._until(self._runs, BEGIN_SECONDS, "the postmaster is running")
+            self._await_postmaster()
             self._server.start_pending = False
         finally:
             # After preemption the request may belong to the other action.
             if not self._preempted.is_set():
                 self._server.request_start(permitted=False)
+
+    def _await_postmaster(self) -> None:
+        """Give up as soon as systemd has: it merges a request into a start whose postmaster has just crashed."""
+        asked_at = time.monotonic()
+
+        def runs() -> bool:
+            nonlocal asked_at
+            if time.monotonic() - asked_at > JOB_SECONDS:
+                asked_at = time.monotonic()
+                if self._server.unit_is_idle() and not self._runs():
+                    raise PghaError(f"The start of {self._settings.instance.unit} has ended without a postmaster.")
+            return self._runs()
+
+        self._until(runs, BEGIN_SECONDS, "the postmaster is running")
 
     def stop(self) -> None:
         """Stop every process of the local PostgreSQL."""
@@ -284,6 +314,14 @@ class PostgresAction:
         except LockedOutError:
             self._check_preempted()
             self._server.run_helper("promote")
+        except NoSessionError:
+            if names:
+                # Without a session, only a start proves that the setting is in effect.
+                self.stop()
+                self._server.run_helper("sync", "on")
+                self.start()
+            self._check_preempted()
+            self._server.run_helper("promote")
 
     def _notice_lockout(self, error: PghaError) -> None:
         """Raise if PostgreSQL accepts connections, but an administrator has locked the agent's role out."""
@@ -295,12 +333,18 @@ class PostgresAction:
 
     def _promote(self, names: str) -> None:
         with contextlib.closing(Link(self._server.connect, QUERY_SECONDS)) as session:
+            answered_at = time.monotonic()
 
             def answers() -> bool:
+                nonlocal answered_at
                 try:
                     return bool(session.ask(RECOVERING))
                 except PghaError as error:
                     self._notice_lockout(error)
+                    if not is_timeout(error):
+                        answered_at = time.monotonic()
+                    elif time.monotonic() - answered_at > NO_SESSION_SECONDS:
+                        raise NoSessionError(error.message, said=error.said) from error
                 return False
 
             self._until(answers, OPEN_SECONDS, "PostgreSQL accepts connections", CONNECT_RETRY_SECONDS)

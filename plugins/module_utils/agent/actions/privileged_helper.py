@@ -9,7 +9,7 @@ parameters come from root-owned files, never from the caller. Operations on Post
 - ``control``: print the control data of a stopped PostgreSQL as JSON. With ``wait``, when a line of input arrives.
 - ``follow``: configure a stopped PostgreSQL to stream from the peer.
 - ``limits``: have the next start use the limits that a standby's WAL needs. ``follow`` includes that.
-- ``promote``: promote PostgreSQL when the agent's role has been locked out, if the state file says primary.
+- ``promote``: promote PostgreSQL when the agent gets no session, if the state file says primary.
 - ``kill``: kill every process that works in the data directory.
 - ``way``: terminate the queries that block a promotion.
 - ``probe``: run the write probe on the peer, as the replication role.
@@ -33,7 +33,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError, one_line
-from ...common.runner import Runner, run
+from ...common.runner import Runner, as_user, run
 from ...common.settings_file import read_settings
 from ...common.system.systemd import transient
 from ...common.system.users import OWNER, acting_as, become
@@ -110,12 +110,44 @@ def _as_superuser(config: Mapping[str, Any]) -> Session:
     return Session(**_instance(config).owner_login(), application_name="pgha-agent-hand")
 
 
+def _must_have_won(config: Mapping[str, Any]) -> None:
+    stored = load_record(Path(config.get("state_directory", Config.state_directory), "record.json"))
+    if isinstance(stored, Unknown) or stored.record.role is not Role.PRIMARY:
+        raise PghaError("This node has not won the term.")
+
+
+def _promote_by_signal(config: Mapping[str, Any]) -> None:
+    """Promote a standby that admits no session. In strict mode it must have been started with the setting."""
+    instance = _instance(config)
+    processes, file = Processes(instance.data), instance.data / auto_conf.NAME
+    postmaster = processes.identify()
+    if config["strict"]:
+        with acting_as(OWNER):
+            names = {"synchronous_standby_names": standby_names(config["peer"])}
+            is_set = auto_conf.assigned(text := auto_conf.read(instance.data), names) == text
+        if not is_set or file.stat().st_mtime >= processes.started_at() + 1:
+            raise PghaError("PostgreSQL admits no session, and synchronous replication is not proven to be on.")
+
+    def promoted() -> bool:
+        _must_have_won(config)
+        if postmaster is None or processes.identify() != postmaster:
+            raise PghaError("PostgreSQL has stopped.")
+        if recovering := processes.is_standby():
+            promotion.signal(instance, as_user(run, OWNER))
+        return not recovering
+
+    wait_until(promoted, time.monotonic() + END_SECONDS, "PostgreSQL is promoted")
+
+
 def promote(config: Mapping[str, Any]) -> None:
     """Do what the agent would. A single session does it all, so it cannot reach a standby that is started later."""
-    with _as_superuser(config) as session:
-        stored = load_record(Path(config.get("state_directory", Config.state_directory), "record.json"))
-        if isinstance(stored, Unknown) or stored.record.role is not Role.PRIMARY:
-            raise PghaError("This node has not won the term.")
+    try:
+        session = _as_superuser(config)
+    except PghaError:
+        _promote_by_signal(config)
+        return
+    with session:
+        _must_have_won(config)
         with contextlib.suppress(PghaError):
             slots.create(session, [str(config["peer_slot"])])
         names, deadline = standby_names(config["peer"]) if config["strict"] else "", time.monotonic() + END_SECONDS

@@ -16,32 +16,57 @@ from ...common.system.vips import InterfaceVips
 from ...runtime import records
 from ...runtime.loop import Worker
 from ..core.model import Observation, Postgres, Role
-from ..core.state import holds_write_vip
+from ..core.state import holds_write_vip, serves_reads, serves_writes
 
 RECHECK_SECONDS = 5.0
 """A VIP that something else removed is added again after this long."""
 READS_BEST, READS, READS_NOT = 100, 50, -100
 
 
+def _is_reader(o: Observation) -> bool:
+    return o.postgres is Postgres.STANDBY and serves_reads(o)
+
+
+def _stay_as_they_are(o: Observation) -> frozenset[str]:
+    """Return the kinds of VIP that a late poll must neither remove nor add (S7)."""
+    if o.late and serves_writes(o):
+        return frozenset({"write", "read"})
+    return frozenset({"read"} if o.late and serves_reads(o) else ())
+
+
 def track_values(o: Observation) -> dict[str, int]:
-    """Return the track file values: a fault (non-zero) for the write VIP, and a weight for the read VIP."""
+    """Return the track file values: a fault (non-zero) for the write VIP, and a weight for the read VIP.
+
+    A file without a value stays as it is. At boot each denies its VIP.
+    """
     reads = READS_NOT
-    if o.postgres is Postgres.STANDBY and o.streaming:
+    if _is_reader(o):
         reads = READS_BEST
     elif holds_write_vip(o):
         reads = READS
-    return {"write": 0 if holds_write_vip(o) else 1, "read": reads}
+    values = {"write": 0 if holds_write_vip(o) else 1, "read": reads}
+    return {kind: value for kind, value in values.items() if kind not in _stay_as_they_are(o)}
+
+
+def _peer_has_read_vip(o: Observation) -> bool:
+    return o.fresh and o.peer_state is not None and o.peer_state.serves_reads
+
+
+def _peer_reads(o: Observation) -> bool:
+    # A standby whose heartbeat is missing or late still has the VIP, and would not announce it again.
+    if (peer_state := o.peer_state) is None:
+        return o.streaming
+    # Release 0.4.0 does not send serves_reads.
+    runs = peer_state.serves_reads or peer_state.postgres is Postgres.STANDBY
+    return (o.streaming and runs) or _peer_has_read_vip(o)
 
 
 def vips_to_hold(o: Observation) -> frozenset[str]:
     """Return the kinds of VIP that this node must hold."""
-    peer_state = o.peer_state
     found = set()
     if holds_write_vip(o):
         found.add("write")
-    # A standby whose heartbeat is missing or late still has the VIP, and would not announce it again.
-    standby_reads = o.streaming and (peer_state is None or peer_state.postgres is Postgres.STANDBY)
-    if (o.postgres is Postgres.STANDBY and o.streaming) or (holds_write_vip(o) and not standby_reads):
+    if _is_reader(o) or (holds_write_vip(o) and not _peer_reads(o)):
         found.add("read")
     return frozenset(found)
 
@@ -57,7 +82,8 @@ def vips_to_keep(o: Observation) -> frozenset[str]:
     handing_over = o.fresh and peer_state is not None and peer_state.role is not Role.PRIMARY
     was_primary = o.record.role is Role.PRIMARY or o.record.yielded
     serves = o.postgres in (Postgres.PRIMARY, Postgres.STANDBY)
-    return frozenset({"write"} if was_primary and handing_over and not serves else ())
+    kept = _stay_as_they_are(o) - ({"read"} if _peer_has_read_vip(o) else set())
+    return kept | ({"write"} if was_primary and handing_over and not serves else set())
 
 
 class TrackFiles:

@@ -30,7 +30,7 @@ from .model import (
     Witness,
 )
 from .protocol import PeerSession
-from .state import after_decision, after_heartbeat
+from .state import after_decision, after_heartbeat, serves_reads
 
 NOTICE_SECONDS = 1.0
 """A primary announces its sickness this long before it acts, because its next write may never return."""
@@ -200,6 +200,7 @@ class Engine:
             admission=record.admission,
             disk_trouble=o.disk_trouble,
             sickness=self._sickness,
+            serves_reads=serves_reads(o),
         )
         return self._session.encode(state, now)
 
@@ -374,5 +375,7 @@ class Engine:
             lagging=snapshot.lagging,
             never_well=self._never_well,
             orphaned=snapshot.orphaned,
+            late=snapshot.late,
+            was_standby=snapshot.was_standby,
             orphaned_for=self._orphaned_for(snapshot, now),
         )

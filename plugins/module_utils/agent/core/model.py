@@ -165,6 +165,7 @@ class PeerState:
     :ivar etcd: it is configured for etcd. ``store`` and ``admission`` are those of its state record.
     :ivar disk_trouble: one of its disks is stalled, full or failing.
     :ivar sickness: why this primary is giving up. If it then falls silent, it could not finish the handover.
+    :ivar serves_reads: it is a standby that has the read VIP.
     """
 
     term: int
@@ -190,6 +191,7 @@ class PeerState:
     admission: int = 0
     disk_trouble: bool = False
     sickness: str = ""
+    serves_reads: bool = False
 
     @property
     def gave_up_admission(self) -> bool:
@@ -291,6 +293,8 @@ class Snapshot:
     peer_hangs_for: float = 0.0
     lagging: bool = False
     orphaned: bool = False
+    late: bool = False
+    was_standby: bool = False
 
 
 @dataclass(frozen=True)
@@ -331,6 +335,8 @@ class Observation:
     :ivar never_well: it has not been healthy with a standby since its promotion, so the cause would follow a handover.
     :ivar orphaned: the postmaster has died with a subscription, which may have confirmed rows that the peer lacks.
     :ivar orphaned_for: for how long PostgreSQL has not run as the primary since then.
+    :ivar late: the state is unknown only because the poll has failed: the postmaster runs, and is not stopping.
+    :ivar was_standby: the poll is late, and the last one that succeeded found a standby.
     """
 
     strict: bool
@@ -371,6 +377,8 @@ class Observation:
     never_well: bool = False
     orphaned: bool = False
     orphaned_for: float = 0.0
+    late: bool = False
+    was_standby: bool = False
     timing: Timing = field(default_factory=Timing)
 
     def is_sick(self, within: float = 0.0) -> bool:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Transitions of the state record, and the conditions on it that decide where the write VIP belongs."""
+"""Transitions of the state record, and the conditions on it that decide where the VIPs belong."""
 
 from __future__ import annotations
 
@@ -84,3 +84,25 @@ def holds_write_vip(o: Observation) -> bool:
     peer_state = o.peer_state if o.fresh else None
     superseded = peer_state is not None and peer_state.role is Role.PRIMARY and peer_state.term > o.record.term
     return may_hold_write_vip(o.record, o.postgres) and o.record.boot == o.boot and not (superseded or o.overtaken)
+
+
+def is_only_slow(o: Observation) -> bool:
+    """Return whether the poll is late, without the evidence that makes PostgreSQL sick (S7, S11)."""
+    return o.late and not o.is_sick()
+
+
+def serves_writes(o: Observation) -> bool:
+    """Return whether this node is the primary for its clients. While it is slow it keeps its VIPs, but gains none."""
+    presumed = is_only_slow(o) and not o.was_standby
+    return holds_write_vip(replace(o, postgres=Postgres.PRIMARY) if presumed else o)
+
+
+def serves_reads(o: Observation) -> bool:
+    """Return whether this node is a standby for its clients.
+
+    An idle primary sends no WAL while its write probe is late. It revokes the admission if the stream has stopped.
+    """
+    admitted = o.record.role is Role.STANDBY and o.may_take_over
+    if o.postgres is Postgres.STANDBY:
+        return o.streaming or (admitted and o.fresh)
+    return admitted and is_only_slow(o)

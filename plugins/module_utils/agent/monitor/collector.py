@@ -92,6 +92,8 @@ class StateCollector:
             peer_hangs_for=self.monitor.upstream.observe(local.received if able and not paused else None),
             lagging=local.lagging,
             orphaned=local.orphaned,
+            late=local.late,
+            was_standby=local.was_standby,
         )
 
     def facts(self) -> dict[str, Any]:

@@ -43,6 +43,8 @@ class LocalState:
     stalled_for: float | None = None
     lagging: bool = False
     orphaned: bool = False
+    late: bool = False
+    was_standby: bool = False
 
 
 class Progress:

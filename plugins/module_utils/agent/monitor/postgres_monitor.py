@@ -44,6 +44,7 @@ CONTROL_DATA_SECONDS = 30.0
 """The control data of a stopped PostgreSQL is read again after this long, because a rebuild changes it."""
 # STARTING triggers no action. UNKNOWN would make a freshly started agent stop a PostgreSQL that is not running.
 NOT_POLLED = LocalState(Postgres.STARTING, problem="PostgreSQL has not been polled yet")
+POLL_HANGS = LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
 
 
 def of_control(text: str) -> LocalState:
@@ -66,7 +67,9 @@ def of_startup_response(response: StartupResponse, message: str) -> LocalState:
     """Interpret the state of a running PostgreSQL to which no session can be opened."""
     if response in (StartupResponse.STARTING, StartupResponse.ABSENT):
         return LocalState(Postgres.STARTING)
-    return LocalState(Postgres.UNKNOWN, healthy=False, problem=message, slow=True)
+    # Any response is progress, even if it is that the login is refused, or that clients hold every connection slot.
+    stalled_for = None if response is StartupResponse.SILENT else 0.0
+    return LocalState(Postgres.UNKNOWN, healthy=False, problem=message, slow=True, stalled_for=stalled_for, late=True)
 
 
 class PostgresMonitor:
@@ -107,7 +110,7 @@ class PostgresMonitor:
         self._stopped: tuple[float, LocalState] | None = None
         self._latest: tuple[float, LocalState] = (clock(), NOT_POLLED)
         self._worker = Worker("watch", self.run_once, self._exit_watcher.handles)
-        self._name, self._runs_as_primary, self._backlog = names[0], False, Backlog(slow_seconds)
+        self._name, self._last_state, self._backlog = names[0], Postgres.UNKNOWN, Backlog(slow_seconds)
         self.disks: list[disk_probe.Disk] = []
         self.note_flushed = self._write_probe.note_flushed
         ask = functools.partial(runner, [*HELPER, "probe"], timeout=3 * PATIENCE_SECONDS)
@@ -140,8 +143,12 @@ class PostgresMonitor:
         """The current state."""
         at, local = self._latest
         if self._clock() - at > STALE_SECONDS:
-            local = LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
-        if self._runs_as_primary or (local.postgres is Postgres.STARTING and not disk_probe.are_sound(self.disks)):
+            late = local.late or local.postgres in (Postgres.PRIMARY, Postgres.STANDBY)
+            local = replace(POLL_HANGS, late=late)
+        if local.late:
+            local = replace(local, was_standby=self._last_state is Postgres.STANDBY)
+        unanswered = local.late or local.postgres is Postgres.STARTING
+        if self._is_primary() or (unanswered and not disk_probe.are_sound(self.disks)):
             local = self._with_health(local)
         if local.sync_active and self._sync_proof.proof is None:
             # The poll predates turning synchronous replication off.
@@ -149,7 +156,7 @@ class PostgresMonitor:
         return local
 
     def _is_primary(self) -> bool:
-        return self._runs_as_primary
+        return self._last_state is Postgres.PRIMARY
 
     def _with_health(self, local: LocalState) -> LocalState:
         """Only the probes make a primary sick. A poll also fails under overload, or for a refused login."""
@@ -170,7 +177,7 @@ class PostgresMonitor:
         if not (postmaster or local.clean) and SUBSCRIBES.exists():
             local = replace(local, orphaned=True)
         if local.postgres is not Postgres.UNKNOWN or not postmaster:
-            self._runs_as_primary = local.postgres is Postgres.PRIMARY
+            self._last_state = local.postgres
         self.disks = disk_probe.published()
         before, self._latest = self._latest[1], (self._clock(), local)
         if _significant(before) != _significant(local):

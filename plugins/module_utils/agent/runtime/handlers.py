@@ -19,7 +19,7 @@ from ..config import Config
 from ..core.decide import FAILOVER, FAILOVER_PEER_OFF, SWITCHOVER
 from ..core.engine import Engine
 from ..core.model import Action, FenceStatus, Role
-from ..core.state import holds_write_vip
+from ..core.state import serves_writes
 from ..peer.transport import Transport
 from . import report
 from .control_socket import Answer, Verb
@@ -168,7 +168,7 @@ class Handlers:
     def _write(self, _request: dict[str, Any]) -> Answer:
         """Return whether this node may hold the write VIP. keepalived calls this often, so it is minimal."""
         o = self._engine.observation
-        write = o is not None and holds_write_vip(replace(o, record=self._engine.record))
+        write = o is not None and serves_writes(replace(o, record=self._engine.record))
         # Fail the check: keepalived's beacon for a live agent would keep the peer from taking over.
         if self._engine.stuck:
             raise PghaError("PostgreSQL on this node cannot be stopped.", next_step="power this node off")

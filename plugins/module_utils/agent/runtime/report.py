@@ -15,7 +15,7 @@ from ..config import Config
 from ..core.decide import handover_blocker
 from ..core.model import Decision, Observation, PeerState, Role, StateRecord
 from ..core.serialization import non_default_fields
-from ..core.state import holds_write_vip
+from ..core.state import serves_writes
 
 
 def lag_bytes(o: Observation) -> int | None:
@@ -80,7 +80,7 @@ def of_server(record: StateRecord, o: Observation) -> dict[str, Any]:
         "clean": o.clean,
         "arbiter": o.witness.value,
         "fenced": o.fenced.value,
-        "write": holds_write_vip(replace(o, record=record)),
+        "write": serves_writes(replace(o, record=record)),
         "lag_bytes": lag_bytes(o),
         "redundant": takeover_agreed(o),
     }

@@ -14,6 +14,8 @@ from ..gateway import Session
 
 QUERY_SECONDS = 2.0
 """The timeout of a query that should return immediately."""
+LOCKED = "55P03"
+"""The SQLSTATE of a lock timeout."""
 
 
 class SqlSession(Protocol):
@@ -71,7 +73,7 @@ def is_timeout(error: PghaError) -> bool:
 
 
 class Link:
-    """A connection that is opened when it is needed, and again after an error.
+    """A connection that is opened when it is needed, and again after any error but a lock timeout.
 
     :ivar silent: the last query has timed out. An error is an answer.
     """
@@ -93,7 +95,9 @@ class Link:
             self.session = self.session or self._connect()
             rows = self.session.ask(statement, values, seconds=seconds or self._seconds)
         except PghaError as failed:
-            self.close()
+            # The lock may keep a new session out.
+            if code_of(failed) != LOCKED:
+                self.close()
             self.silent = is_timeout(failed)
             raise
         self.silent = False

@@ -14,7 +14,6 @@ import socket
 import struct
 
 SSL_REQUEST = struct.pack("!II", 8, 80877103)
-STARTING_CODE, FULL_CODE = "57P03", "53300"
 
 
 class Answer(enum.Enum):
@@ -37,7 +36,9 @@ class StartupResponse(enum.Enum):
 
     READY = "ready"
     STARTING = "starting"
-    """It is running, but is still starting or has no free connection slot."""
+    """It is running, but is starting or stopping."""
+    FULL = "full"
+    """It has no free connection slot."""
     ABSENT = "absent"
     """Nothing listens on the socket."""
     REFUSED = "refused"
@@ -62,7 +63,8 @@ def code_of(message: bytes) -> str:
 def response_of(message: bytes) -> StartupResponse:
     """Interpret the server's first message."""
     if message[:1] == b"E":
-        return StartupResponse.STARTING if code_of(message) in (STARTING_CODE, FULL_CODE) else StartupResponse.REFUSED
+        known = {"57P03": StartupResponse.STARTING, "53300": StartupResponse.FULL}
+        return known.get(code_of(message), StartupResponse.REFUSED)
     return StartupResponse.READY if message[:1] == b"R" else StartupResponse.SILENT
 
 

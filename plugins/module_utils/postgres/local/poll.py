@@ -13,24 +13,29 @@ from ...common.errors import PghaError
 from .link import QUERY_SECONDS, Connect, Link, SqlSession, is_timeout
 
 PREPARE = """
+SET lock_timeout = '500ms';
 PREPARE pgha_state AS
 SELECT recovering, current_setting('synchronous_standby_names'), current_setting('primary_conninfo') = '',
        coalesce(lsn - '0/0', 0)::bigint, (pg_last_wal_receive_lsn() - '0/0')::bigint,
        receiver.pid, coalesce(receiver.status = 'streaming', false), receiver.last_msg_receipt_time::text,
        receiver.sender_host, (greatest(receiver.latest_end_lsn, receiver.flushed_lsn) - '0/0')::bigint,
        CASE WHEN recovering THEN receiver.received_tli ELSE ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int END,
-       ARRAY(SELECT slot_name::text FROM pg_replication_slots WHERE slot_type = 'physical'),
+       ARRAY(SELECT slot_name::text FROM pg_get_replication_slots() WHERE slot_type = 'physical'),
        (SELECT json_object_agg(coalesce(lower(application_name), ''),
-                               json_build_array(pid, flush_lsn - '0/0', state, sync_state, replay_lsn - '0/0',
+                               json_build_array(pid, flush_lsn - '0/0', sender.state, sync_state, replay_lsn - '0/0',
                                                 extract(epoch FROM flush_lag))
-                               ORDER BY state = 'streaming', flush_lsn NULLS FIRST)
-        FROM pg_stat_replication)
+                               ORDER BY sender.state = 'streaming', flush_lsn NULLS FIRST)
+        FROM pg_stat_get_wal_senders() AS sender JOIN pg_stat_get_activity(NULL) USING (pid))
 FROM pg_is_in_recovery() AS recovering
 CROSS JOIN LATERAL (SELECT CASE WHEN recovering THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END)
     AS now (lsn)
 LEFT JOIN pg_stat_wal_receiver AS receiver ON true
 """
-"""Planning it costs several times as much as running it."""
+"""Planning it costs several times as much as running it.
+
+A lock on a shared catalog keeps new sessions out, on the standbys too, so this one must last (S7). The query therefore
+avoids the views that join pg_authid or pg_database, and any other statement gives up before the session is closed.
+"""
 STATE = "EXECUTE pgha_state"
 
 
@@ -88,8 +93,12 @@ class Poller(Link):
 
     def __init__(self, connect: Connect, seconds: float = QUERY_SECONDS) -> None:
         def prepared() -> SqlSession:
-            self.session = session = connect()
-            session.ask(PREPARE, seconds=seconds)
+            session = connect()
+            try:
+                session.ask(PREPARE, seconds=seconds)
+            except PghaError:
+                session.close()
+                raise
             return session
 
         super().__init__(prepared, seconds)
@@ -100,7 +109,7 @@ class Poller(Link):
         try:
             *first, senders = self.ask(STATE)[0]
         except PghaError as failed:
-            if fresh or is_timeout(failed):
+            if fresh or is_timeout(failed) or self.session is not None:
                 raise
             return self.poll()
         values: list[Any] = [*first, {name: WalSender(*one) for name, one in (senders or {}).items()}]

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from .link import SqlSession
+from ...common.runner import Runner
+from ..instance import Instance
+from .link import QUERY_SECONDS, SqlSession
 
 PROMOTE_RETRY_SECONDS = 0.01
 RECOVERING = "SELECT pg_is_in_recovery()"
@@ -35,3 +37,9 @@ def request(session: SqlSession, terminate_blockers: Callable[[], object]) -> No
     """
     if session.ask(PROMOTE)[0][1]:
         terminate_blockers()
+
+
+def signal(instance: Instance, as_owner: Runner) -> None:
+    """Ask for the promotion of a standby that admits no session. It finishes its replay first."""
+    argv = [instance.program("pg_ctl"), "promote", "--no-wait", "-D", instance.data_directory]
+    as_owner(argv, timeout=QUERY_SECONDS * 5)

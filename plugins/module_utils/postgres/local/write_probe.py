@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ...common.errors import PghaError
 from ...runtime.loop import Worker
-from .link import QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout
+from .link import LOCKED, QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout
 
 PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
 """Extends a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
@@ -28,6 +28,8 @@ MAX_PATIENCE_SECONDS = 300.0
 RECONNECT_SECONDS = 4.5
 LOCK_MILLISECONDS = 1000
 LATE_SECONDS = 2.5
+HARMLESS = (LOCKED, "40P01", "53000", "53200")
+"""A lock, a deadlock, and the lack of what clients can use up: open files, memory and the lock table."""
 OPTIONS = " ".join(
     f"-c {setting}"
     for setting in (
@@ -36,7 +38,6 @@ OPTIONS = " ".join(
         "default_transaction_read_only=off",
     )
 )
-LOCKED = "55P03"
 CATALOG_LOCKS = "SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation < 16384"
 """Such a lock, as of VACUUM FULL, blocks new connections before any timeout of theirs applies."""
 
@@ -64,19 +65,19 @@ class WriteResult:
 
 def of_rows(rows: list[tuple[str, str, str]]) -> WriteResult:
     """Interpret the errors that the function returns per tablespace."""
-    failures = [f"tablespace {name}: {message}" for name, code, message in rows if code != LOCKED]
-    harmless = [f"tablespace {name}: {message}" for name, code, message in rows if code == LOCKED]
+    failures = [f"tablespace {name}: {message}" for name, code, message in rows if code not in HARMLESS]
+    harmless = [f"tablespace {name}: {message}" for name, code, message in rows if code in HARMLESS]
     return WriteResult(not failures, "; ".join(failures or harmless))
 
 
 def of_error(error: PghaError, before: WriteResult) -> WriteResult:
     """Interpret a probe that failed entirely.
 
-    Only disk and resource errors make PostgreSQL unhealthy. A missing database or privilege is a setup error that a new
+    Only disk and internal errors make PostgreSQL unhealthy. A missing database or privilege is a setup error that a new
     primary would have too, so it leaves the health unchanged.
     """
     code, message = code_of(error), error.said or error.message
-    if code in ("53100", "53200") or code[:2] in ("58", "XX"):
+    if code == "53100" or code[:2] in ("58", "XX"):
         return WriteResult(False, message)
     return WriteResult(before.works, message, answered=not is_timeout(error))
 

@@ -12,6 +12,7 @@ from ansible_collections.pgha.cluster.tests.support.fakes.agent_formats import F
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
 LATER = "forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission|owner|disk_trouble|sickness"
+LATER += "|serves_reads"
 ADDED = rf'"(?:{LATER})": ?(?:true|false|""|0)'
 
 

@@ -4,6 +4,7 @@
 """The verbs of the privileged helper."""
 
 import contextlib
+import functools
 import json
 import subprocess
 import sys
@@ -27,9 +28,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import store_record
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import acting_as
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.tests.support.local.locks import catalogs_locked
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 from tests.support.fakes.server import FakeRunner
 
@@ -305,3 +309,28 @@ def test_it_promotes_only_the_winner_of_the_term(config: dict[str, Any], tmp_pat
             "FROM pg_replication_slots"
         )
         assert shown == "f|pgha_n2|" + '"n2"' * strict
+
+
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("strict", [False, True])
+def test_it_promotes_a_standby_with_the_catalog_lock_of_a_lost_primary(config, tmp_path, monkeypatch, strict):
+    monkeypatch.setattr(subject, "Session", functools.partial(subject.Session, patience=0.3))
+    with local_postgres() as primary:
+        server = primary.standby()
+        config |= {"instance": vars(server.instance), "state_directory": str(tmp_path), "strict": strict}
+        with catalogs_locked(primary, "pg_authid", replayed_on=server):
+            primary.kill()
+        store_record(tmp_path / "record.json", StateRecord(role=Role.PRIMARY), "")
+        if strict:
+            with pytest.raises(PghaError, match="not proven"):
+                subject.promote(config)
+            server.must("pg_ctl", "stop", "-D", server.data, "-m", "immediate")
+            with acting_as("postgres"):
+                subject.set_synchronous(config, on=True)
+            server.start()
+        store_record(tmp_path / "record.json", StateRecord(role=Role.STANDBY), "")
+        with pytest.raises(PghaError, match="has not won"):
+            subject.promote(config)
+        store_record(tmp_path / "record.json", StateRecord(role=Role.PRIMARY), "")
+        subject.promote(config)
+        wait_until(lambda: server.sql("SELECT pg_is_in_recovery()") == "f", 30, "it is promoted")

@@ -35,6 +35,7 @@ from tests.support.fakes.server import (
     Settings,
     observed,
     refusal,
+    silence,
     use_fake_clock,
 )
 
@@ -116,6 +117,14 @@ def test_a_start_without_a_process_has_failed() -> None:
         Harness(None).effect.start()
 
 
+@pytest.mark.parametrize(("job", "error"), [("", "ended without a postmaster"), ("17", "Timed out")])
+def test_a_start_lasts_no_longer_than_the_job_of_systemd(job: str, error: str) -> None:
+    harness = Harness(None)
+    harness.runner.answers = {f"--property=Job {UNIT}": Completed(0, f"Job={job}\n", "")}
+    with pytest.raises(PghaError, match=error):
+        harness.effect.start()
+
+
 def test_a_standby_is_configured_before_it_is_started() -> None:
     harness = Harness(HERE)
     harness.sync_proof.proven(SyncProof(HERE, standby_names("n2"), 1))
@@ -144,7 +153,8 @@ def test_stop_cancels_a_start_that_has_no_postmaster_yet() -> None:
         harness.effect.start()
     harness.effect.stop()
     harness.effect.stop()
-    assert harness.runner.ran == [f"{SYSTEMCTL} {verb} --no-block {UNIT}" for verb in ("start", "stop")]
+    changes = [command for command in harness.runner.ran if not command.startswith("systemctl show")]
+    assert changes == [f"{SYSTEMCTL} {verb} --no-block {UNIT}" for verb in ("start", "stop")]
 
 
 def test_a_start_that_is_preempted_during_its_request_does_not_reach_systemd(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -358,3 +368,15 @@ def test_the_helper_promotes_when_the_agents_role_is_locked_out(
     with contextlib.nullcontext() if asked else pytest.raises(PghaError, match="accepts connections"):
         harness.effect.promote()
     assert (f"{HELPER} promote" in harness.runner.ran) is asked
+
+
+@pytest.mark.parametrize("strict", [False, True])
+def test_the_helper_promotes_a_standby_that_admits_no_session(strict: bool) -> None:
+    harness = Harness(HERE, strict=strict)
+    harness.refused = {RECOVERING: silence()}
+    harness.runner.then = lambda command: setattr(
+        harness.processes, "postmasters", [None if "kill" in command else ANOTHER]
+    )
+    harness.effect.promote()
+    restart = [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}", f"{HELPER} sync on", f"{SYSTEMCTL} start --no-block {UNIT}"]
+    assert harness.runner.ran == [*(restart if strict else []), f"{HELPER} promote"]

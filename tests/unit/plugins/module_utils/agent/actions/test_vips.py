@@ -4,7 +4,7 @@
 """Which node holds which VIP, and how the VIPs are changed."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -118,6 +118,44 @@ def test_which_vips_a_node_holds(o: Observation, kinds: set[str]) -> None:
 )
 def test_which_vips_a_node_may_keep(o: Observation, kinds: set[str]) -> None:
     assert vips_to_keep(o) == kinds
+
+
+LATE = {"late": True, "healthy": False, "slow": True}
+SLOW_PRIMARY = observed(Postgres.UNKNOWN, **LATE)
+ADMITTED = StateRecord(3, Role.STANDBY, "b", eligible=True)
+SLOW_STANDBY = observed(Postgres.UNKNOWN, record=ADMITTED, was_standby=True, **LATE)
+READER = replace(STANDBY, serves_reads=True)
+
+
+@pytest.mark.parametrize(
+    ("o", "kinds"),
+    [
+        pytest.param(SLOW_PRIMARY, {"write", "read"}, id="no heartbeat"),
+        pytest.param(replace(SLOW_PRIMARY, peer_state=READER, silent_for=9.0), {"write", "read"}, id="an old one"),
+        pytest.param(replace(SLOW_PRIMARY, unhealthy_for=14.0), {"write", "read"}, id="not sick yet"),
+        pytest.param(replace(SLOW_PRIMARY, unhealthy_for=16.0), set(), id="sick"),
+        pytest.param(replace(SLOW_PRIMARY, late=False), set(), id="crashed"),
+        pytest.param(replace(SLOW_PRIMARY, boot="the next one"), set(), id="rebooted"),
+        pytest.param(replace(SLOW_PRIMARY, peer_state=PRIMARY), set(), id="superseded"),
+        pytest.param(replace(SLOW_PRIMARY, was_standby=True), set(), id="not promoted yet"),
+        pytest.param(replace(SLOW_PRIMARY, record=former().record), set(), id="offered"),
+        pytest.param(SLOW_STANDBY, {"read"}, id="standby"),
+        pytest.param(replace(SLOW_STANDBY, unhealthy_for=16.0), set(), id="sick standby"),
+        pytest.param(replace(SLOW_STANDBY, record=replace(ADMITTED, eligible=False)), set(), id="dropped standby"),
+    ],
+)
+def test_a_late_poll_neither_removes_nor_adds_a_vip(o: Observation, kinds: set[str]) -> None:
+    assert (vips_to_keep(o), vips_to_hold(o)) == (kinds, set())
+    assert track_values(o) == {kind: no for kind, no in (("write", 1), ("read", -100)) if kind not in kinds}
+
+
+def test_the_read_vip_stays_with_an_admitted_standby_that_is_slow_or_gets_no_wal() -> None:
+    idle = observed(Postgres.STANDBY, record=ADMITTED, peer_state=replace(PRIMARY, term=3))
+    assert (vips_to_hold(idle), vips_to_hold(replace(idle, silent_for=9.0))) == ({"read"}, set())
+    assert vips_to_hold(observed(streaming=True, peer_state=replace(READER, postgres=Postgres.UNKNOWN))) == {"write"}
+    assert vips_to_hold(observed(peer_state=READER)) == {"write"}
+    assert vips_to_hold(observed(peer_state=READER, silent_for=9.0)) == {"write", "read"}
+    assert vips_to_keep(replace(SLOW_PRIMARY, peer_state=READER)) == {"write"}
 
 
 def test_a_vip_that_may_be_kept_is_neither_removed_nor_added() -> None:

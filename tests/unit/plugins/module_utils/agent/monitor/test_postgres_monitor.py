@@ -149,6 +149,28 @@ def test_the_state_of_a_server_that_refuses_a_session(
     assert of_startup_response(response, "why").postgres is postgres
 
 
+@pytest.mark.parametrize(
+    ("response", "stalled_for"),
+    [(StartupResponse.FULL, 0), (StartupResponse.REFUSED, 0), (StartupResponse.SILENT, None)],
+)
+def test_only_silence_counts_towards_a_hang(response: StartupResponse, stalled_for: float | None) -> None:
+    local = of_startup_response(response, "why")
+    assert (local.postgres, local.late, local.stalled_for) == (Postgres.UNKNOWN, True, stalled_for)
+
+
+@pytest.mark.parametrize("row", [PRIMARY, STANDBY])
+def test_a_poll_is_late_only_while_the_postmaster_lives(monkeypatch: pytest.MonkeyPatch, row: tuple[Any, ...]) -> None:
+    monkeypatch.setattr(subject, "ping_socket", lambda *_words: StartupResponse.SILENT)
+    processes = FakeProcesses(left=[[101]])
+    harness, seen = Harness(processes, row, silence()), []
+    for processes.postmasters in ([POSTMASTER], [POSTMASTER], [None]):
+        harness.monitor.run_once()
+        for age in (0, STALE_SECONDS + 1):
+            harness.now += age
+            seen.append((harness.monitor.local.late, harness.monitor.local.was_standby))
+    assert seen == [(False, False), *[(True, row is STANDBY)] * 3, *[(False, False)] * 2]
+
+
 def test_a_server_that_hangs_is_not_queried_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(subject, "ping_socket", lambda *_words: StartupResponse.SILENT)
     harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, silence(), PRIMARY)

@@ -140,3 +140,8 @@ def test_a_stale_primary_gets_no_vip() -> None:
     assert holds_write_vip(PRIMARY)
     assert not holds_write_vip(replace(PRIMARY, boot="the next one"))
     assert not holds_write_vip(replace(PRIMARY, peer_state=PeerState(4, Role.PRIMARY, Postgres.PRIMARY)))
+
+
+def test_a_primary_whose_poll_is_late_is_still_reported_as_the_primary() -> None:
+    late = replace(PRIMARY, postgres=Postgres.UNKNOWN, late=True)
+    assert report.of_server(late.record, late)["write"] is True

@@ -37,7 +37,7 @@ def test_the_startup_packet() -> None:
     [
         (b"R\0\0\0\x08\0\0\0\0", StartupResponse.READY),
         (STARTING, StartupResponse.STARTING),
-        (STARTING.replace(b"57P03", b"53300"), StartupResponse.STARTING),
+        (STARTING.replace(b"57P03", b"53300"), StartupResponse.FULL),
         (STARTING.replace(b"57P03", b"28000"), StartupResponse.REFUSED),
         (b"", StartupResponse.SILENT),
         (b"HTTP/1.1 400", StartupResponse.SILENT),

@@ -29,23 +29,24 @@ from tests.support.fakes.server import FakeSession, refusal, silence
         # PostgreSQL's SQLSTATE for a read-only file system.
         ([("extra", "42501", "read-only file system")], False),
         ([("extra", "55P03", "lock timeout")], True),
+        ([("extra", "53200", "out of shared memory")], True),
         ([("extra", "55P03", "lock timeout"), ("pg_default", "58030", "input/output error")], False),
     ],
 )
 def test_one_dead_tablespace_makes_the_server_unhealthy(rows: list[tuple[str, str, str]], works: bool) -> None:
     result = of_rows(rows)
     assert result.works is works
-    assert not works or not rows or "lock timeout" in result.message
+    assert not works or not rows or rows[0][2] in result.message
 
 
 @pytest.mark.parametrize("before", [True, False])
-@pytest.mark.parametrize("code", ["53100", "53200", "58030", "58P01", "XX001"])
+@pytest.mark.parametrize("code", ["53100", "58030", "58P01", "XX001"])
 def test_a_disk_error_makes_the_server_unhealthy(code: str, before: bool) -> None:
     assert not of_error(refusal(code), WriteResult(before)).works
 
 
 @pytest.mark.parametrize("before", [True, False])
-@pytest.mark.parametrize("code", [None, "3D000", "42501", "42883", "53300", "55P03", "57P01", "25006"])
+@pytest.mark.parametrize("code", [None, "3D000", "42501", "42883", "53200", "53300", "55P03", "57P01", "25006"])
 def test_any_other_error_leaves_the_health_unchanged(code: str | None, before: bool) -> None:
     result = of_error(refusal(code), WriteResult(before))
     assert (result.works, result.answered) == (before, True)
