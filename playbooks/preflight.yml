@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Looks for every obstacle to a deploy, and reports them all at once: platform, Python, addresses, ports and firewalls, free VIPs,
-# clocks, disk space, locales, RemoveIPC, and the fence devices whose agents are installed. It changes nothing.
+# clocks, disk space, permissions, locales, RemoveIPC, and the fence devices whose agents are installed. It changes nothing.
 #
 #   ansible-playbook -i <inventory> playbooks/preflight.yml
 - name: Validate the inventory
@@ -50,6 +50,9 @@
               directories: >-
                 {{ ['/usr'] + ([postgresql_data_directory, postgresql_wal_directory] + postgresql_tablespace_directories) | select | list
                 if __pgha_has_postgresql else ['/usr'] }}
+              owned: >-
+                {{ ([postgresql_data_directory | dirname, postgresql_wal_directory, postgresql_archive_directory]
+                + postgresql_tablespace_directories) | select | list if __pgha_has_postgresql else [] }}
               locales: "{{ [postgresql_locale] if __pgha_has_postgresql else [] }}"
               database_locales: "{{ pgha_config.databases | map(attribute='locale', default='') | select if __pgha_is_node else [] }}"
               fence_devices: "{{ pgha_topology.fence_devices | rejectattr('server', 'eq', inventory_hostname) if __pgha_is_node else [] }}"

@@ -41,7 +41,9 @@ def _is_crowded(file: Path, limit: int) -> bool:
 def _start(state: Path, file: Path) -> subprocess.Popen[bytes]:
     words = [f"--stanza={state.name}", "--archive-async", f"--spool-path={state}/spool", "archive-push", str(file)]
     words += only_own_options(state.name)
-    return subprocess.Popen(["flock", "--close", str(state / TURN), "pgbackrest", *words], stdin=subprocess.DEVNULL)
+    argv = ["flock", "--close", str(state / TURN), "pgbackrest", *words]
+    # Any user who can open the lock file can hold it.
+    return subprocess.Popen(argv, stdin=subprocess.DEVNULL, umask=0o077)
 
 
 def _push(file: Path, limit: int, states: Sequence[Path]) -> bool:

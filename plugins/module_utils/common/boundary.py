@@ -12,10 +12,13 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from .errors import PghaError, system_refused
+from .system import environment
 
 
 def finish(module: AnsibleModule, work: Callable[[], dict[str, Any]]) -> None:
     """Run the work, and exit the module with its result or its error."""
+    # The user's own task may name it.
+    environment.reset("PGPASSFILE")
     try:
         result = work()
     except PghaError as error:

@@ -6,6 +6,9 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterable
+from pathlib import Path
 from typing import Any
 
 UNCHANGED = "Nothing was changed."
@@ -70,11 +73,25 @@ def _without_constructor(kind: type[PghaError], arguments: tuple[Any, ...]) -> P
 
 def system_refused(refused: OSError) -> PghaError:
     """Wrap an unexpected operating system error."""
+    if isinstance(refused, PermissionError) and isinstance(refused.filename, str):
+        for parent in reversed(Path(refused.filename).parents):
+            if os.path.isdir(parent) and not os.access(parent, os.X_OK):  # noqa: PTH112  # it never raises
+                return PghaError(
+                    f"The user of this step cannot enter {parent}.",
+                    said=str(refused),
+                    next_step=f"run chmod a+x on {parent}, or choose another place; then run this again",
+                )
     return PghaError(
         "An operating system call failed.",
         said=str(refused),
         next_step="check that the path exists, its permissions, and the free disk space; then run this again",
     )
+
+
+def refuse_all(problems: Iterable[str]) -> None:
+    """Raise one error with a line for each problem, if there is any."""
+    if message := "\n".join(problems):
+        raise PghaError(message)
 
 
 def one_line(error: BaseException, limit: int | None = None) -> str:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import pwd
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -59,7 +60,7 @@ def run(
             input=stdin,
             stdin=subprocess.DEVNULL if stdin is None else None,
             capture_output=True,
-            text=True,
+            encoding="utf-8",
             errors="replace",
             timeout=timeout,
             env=environment,
@@ -96,10 +97,22 @@ def output_of(
     return done.stdout
 
 
-def as_user(runner: Runner, user: str) -> Runner:
+def as_user(runner: Runner, user: str, group: str = "") -> Runner:
     """Return a runner for root whose commands run as another user, without PAM."""
 
     def run_as(argv: Sequence[str], **options: Any) -> Completed:
-        return runner(["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups", "--", *argv], **options)
+        switch = ["setpriv", f"--reuid={user}", f"--regid={group or user}", "--init-groups", "--"]
+        return runner([*switch, *argv], **options)
 
     return run_as
+
+
+def as_postgres(runner: Runner) -> Runner:
+    """Return a runner for read-only checks with PostgreSQL's rights. Until its user exists, nobody stands in."""
+    if os.geteuid() != 0:
+        return runner
+    try:
+        user = pwd.getpwnam("postgres")
+    except KeyError:
+        user = pwd.getpwnam("nobody")
+    return as_user(runner, user.pw_name, str(user.pw_gid))

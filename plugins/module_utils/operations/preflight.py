@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -50,6 +51,7 @@ class Probes:
     taken_vips: Sequence[str] = ()
     own_vips: Sequence[str] = ()
     free_bytes: Mapping[str, int] = field(default_factory=dict)
+    closed_parents: Mapping[str, str] = field(default_factory=dict)
     missing_locales: Sequence[str] = ()
     unknown_locales: Sequence[str] = ()
     removes_ipc: bool = False
@@ -102,6 +104,12 @@ def _system(name: str, found: Probes, window: tuple[float, float]) -> Iterator[R
     for directory, free in found.free_bytes.items():
         if free < MIN_FREE_BYTES:
             yield unsafe("space", f"{name} has {free >> 20} MB free for {directory}, and needs {MIN_FREE_BYTES >> 20}.")
+    for directory, parent in found.closed_parents.items():
+        yield unsafe(
+            "permissions",
+            f"On {name}, postgres cannot enter {parent}, and so cannot reach {directory}; choose another place, or run "
+            f"chmod a+x {shlex.quote(parent)}.",
+        )
     for locale in found.missing_locales:
         yield unsafe(
             "locale", f"{name} lacks postgresql_locale, {locale}; add it to /etc/locale.gen and run locale-gen."

@@ -35,6 +35,7 @@ def probe(
     ports: Sequence[dict[str, Any]] = (),
     vips: Sequence[str] = (),
     directories: Sequence[str] = (),
+    owned: Sequence[str] = (),
     locales: Sequence[str] = (),
     database_locales: Sequence[str] = (),
     fence_devices: Sequence[dict[str, Any]] = (),
@@ -45,11 +46,13 @@ def probe(
     :param ports: those of other hosts, to connect to.
     :param vips: the addresses that should be unused.
     :param directories: where to measure the free space.
+    :param owned: the directories that a deploy gives to PostgreSQL's user, which must be able to reach them.
     :param locales: those that must exist.
     :param database_locales: those that a deploy may generate.
     """
     started, systemd = time.time(), Path("/run/systemd/system").is_dir()
     logind = run(["systemd-analyze", "cat-config", "systemd/logind.conf"], timeout=30).stdout if systemd else ""
+    closed = {path: host_probes.closed_parent(path) for path in owned}
     with ThreadPoolExecutor(32) as pool:
         reached = pool.map(lambda port: host_probes.answers(port["address"], port["number"]), ports)
         taken = pool.map(lambda vip: host_probes.is_taken(vip, 22), vips)
@@ -63,6 +66,7 @@ def probe(
             "taken_vips": [vip for vip, used in zip(vips, taken, strict=True) if used],
             "own_vips": [vip for vip in vips if host_probes.is_local(vip)],
             "free_bytes": {directory: host_probes.free_bytes(directory) for directory in directories},
+            "closed_parents": {path: parent for path, parent in closed.items() if parent and parent not in owned},
             "missing_locales": missing(run, locales),
             "unknown_locales": unknown(missing(run, database_locales)),
             "removes_ipc": host_probes.removes_ipc(logind),

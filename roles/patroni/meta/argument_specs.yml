@@ -8,7 +8,7 @@ argument_specs:
       - Installs Debian's Patroni. It runs only after the entry point C(admit) has declared the node's data to be the
         cluster's, and until the entry point C(stop) is run with C(patroni_revoke). It never runs C(initdb).
       - The members authenticate to ZooKeeper and to each other's REST API with certificates. The configuration holds no
-        password; C(~postgres/.pgpass) does.
+        password; C(.pgpass) does.
     options:
       patroni_scope:
         type: str
@@ -36,7 +36,8 @@ argument_specs:
         description: >-
           The instance: C(address) for the standbys, C(port), C(data_directory), C(bin_directory), C(config_directory),
           C(replication_user), C(rewind_user), C(socket_directories), the C(mounts) that it needs, and optionally the
-          C(session) options of a superuser's connection, its C(ident_file), and systemd's directives for its C(limits).
+          C(session) options of a superuser's connection, its C(ident_file), the C(home) that has its C(.pgpass), and
+          systemd's directives for its C(limits).
       patroni_promotion_slots:
         type: list
         elements: str

@@ -24,6 +24,7 @@
       replication_user: "{{ postgresql_replication_user }}"
       rewind_user: "{{ postgresql_rewind_user }}"
       session: "{{ __postgresql_session }}"
+      home: "{{ postgresql_password_file | dirname }}"
       mounts: "{{ __postgresql_mounts }}"
       ident_file: "{{ __postgresql_wanted.ident_file | default('') }}"
       limits: "{{ __postgresql_limits.systemd }}"

@@ -69,7 +69,7 @@ class LocalPostgres:
 
     def install_shutdown_program(self) -> str:
         """Install ``shutdown.py`` as on a node, where the owner can read it; return its path."""
-        for name in ("postgres/shutdown.py", "common/system/proc.py"):
+        for name in ("postgres/shutdown.py", "common/system/proc.py", "common/system/environment.py"):
             (copy := self.directory / "pgha" / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(Path(shutdown.__file__).parents[1] / name, copy)
         program = self.directory / "shutdown.py"

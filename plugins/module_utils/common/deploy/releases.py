@@ -36,6 +36,11 @@ import sys
 # Resolved once, so that a deploy cannot change the release under a running process.
 sys.path.insert(0, os.path.realpath({current!r}))
 sys.dont_write_bytecode = True
+# A service has the environment of its unit.
+if "INVOCATION_ID" not in os.environ:
+    from pgha.common.system.environment import reset
+
+    reset()
 
 from {module} import main
 

@@ -73,6 +73,7 @@ def _find(wanted: str) -> Path | None:
 def _run(root: Path, request: dict[str, Any]) -> Any:
     sys.path.insert(0, str(root))
     sys.dont_write_bytecode = root.parent != CACHE
+    importlib.import_module("pgha.common.system.environment").reset()
     return importlib.import_module("pgha.common.calls").call(request["call"], request["with"], request["context"])
 
 
@@ -82,10 +83,9 @@ def answer(request: dict[str, Any]) -> Any:
         return _run(root, request)
     if "sources" not in request:
         return None
-    umask = os.umask(0o022)
+    os.umask(0o022)
     with contextlib.suppress(OSError):
         _cache(request["sources"], CACHE / request["fingerprint"])
-    os.umask(umask)
     if root := _find(request["fingerprint"]):
         return _run(root, request)
     with tempfile.TemporaryDirectory() as temporary:

@@ -15,6 +15,8 @@ import shutil
 import socket
 from pathlib import Path
 
+from ..runner import as_postgres, run
+
 CONNECT_SECONDS = 3.0
 LAST_SYSTEM_UID = 999
 _LISTENING = {"tcp": "0A", "udp": "07"}
@@ -78,6 +80,14 @@ def free_bytes(directory: str) -> int:
     """Return the free space of the file system on which a directory is or would be."""
     path = Path(directory)
     return shutil.disk_usage(next(parent for parent in (path, *path.parents) if parent.exists())).free
+
+
+def closed_parent(directory: str) -> str:
+    """Return the first directory on the way to this one that PostgreSQL's user cannot enter; empty if there is none."""
+    path = Path(directory)
+    parents = dict.fromkeys((*reversed(path.resolve().parents), *reversed(path.parents)))
+    closed = (one for one in parents if one.is_dir() and as_postgres(run)(["test", "-x", str(one)], timeout=30).rc)
+    return str(next(closed, ""))
 
 
 def removes_ipc(logind_conf: str, user: str = "postgres") -> bool:

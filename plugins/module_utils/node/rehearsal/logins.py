@@ -17,6 +17,7 @@ from ...common.text.redaction import redacted
 from ...model.advice import RECHECK
 from ...model.rehearsal import PROMOTION, REJOIN, RESTART, Obstacle
 from ...postgres import gateway
+from ...postgres.config.locales import COMPILED
 from ...postgres.contents import own_roles
 from ...postgres.contents.own_roles import Ask
 from ...postgres.gateway import SUPERUSER
@@ -138,21 +139,34 @@ def _connect(config: NodeConfig, login: Login) -> None:
         gateway.Session(**parameters, application_name=APPLICATION).close()
 
 
+def refusal(error: PghaError) -> str:
+    """Return the reason of a failed login; empty if it is one that passes."""
+    said = " ".join(str(error.said or error.message).split())
+    return "" if _PASSING.search(said) else redacted(said.rpartition(" failed: ")[2], ())[:200]
+
+
+def locale_fix(node: str, said: str) -> str:
+    """Return what to do about a login that has failed for its locale; empty for another reason."""
+    missing = "declare the locale in pgha_databases, and run the deploy playbook with -e pgha_thorough=true"
+    return f"on {node}: chmod -R a+rX {COMPILED}; or, if it is missing, {missing}" if "setlocale" in said else ""
+
+
 def explain(config: NodeConfig, login: Login, error: PghaError) -> Obstacle | None:
     """Return what a failed login means."""
-    said = " ".join(str(error.said or error.message).split())
-    if _PASSING.search(said):
+    if not (said := refusal(error)):
         return None
     where, port = f"on {login.node or config.name}", config.standby.get("port")
     if (
         login.address
-        and (is_timeout(error) or "FATAL" not in said)
+        and (is_timeout(error) or "FATAL" not in str(error.said))
         and ping_tcp(login.address, int(str(port)), 2) in (Answer.NONE, Answer.REFUSED)
     ):
         fix = f"if {login.node} is up, let the firewall pass TCP from {config.name} to {login.address}, port {port}"
         return Obstacle(login.operation, f"no new connection reaches PostgreSQL {where}", fix)
-    cause = f"{login.role} cannot log in {where}: {redacted(said.rpartition(' failed: ')[2], ())[:200]}"
-    return Obstacle(login.operation, cause, RECHECK if is_timeout(error) else "")
+    cause = f"{login.role} cannot log in {where}: {said}"
+    return Obstacle(
+        login.operation, cause, RECHECK if is_timeout(error) else locale_fix(login.node or config.name, said)
+    )
 
 
 def attempts(config: NodeConfig, wanted: Sequence[Login]) -> Iterator[Obstacle]:

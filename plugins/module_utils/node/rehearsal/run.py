@@ -22,6 +22,7 @@ from ...model.rehearsal import PROMOTION, RESTART, Obstacle
 from ...model.settings import HOT_STANDBY_LIMITS
 from ...postgres import pgdata
 from ...postgres.config import conf_lines
+from ...postgres.config.locales import COMPILED
 from ...postgres.gateway import QUERY_SECONDS, SUPERUSER
 from ...postgres.local import limits
 from ...postgres.local.link import Link, open_session
@@ -29,7 +30,7 @@ from ...postgres.local.processes import Processes
 from ...runtime import site_state
 from ...upgrade.places import JOURNAL
 from ..config import NodeConfig
-from . import host, logins, start
+from . import databases, host, logins, start
 
 REPEAT_SECONDS = 600.0
 """What costs much, or would add to the server log, is repeated after this long, or when its inputs change."""
@@ -42,7 +43,8 @@ SELECT ARRAY(SELECT lower(application_name) FROM pg_stat_replication WHERE state
        CASE WHEN pg_is_in_recovery() THEN CASE WHEN pg_is_wal_replay_paused()
        THEN json_build_array({", ".join(f"current_setting('{name}')::int" for name in HOT_STANDBY_LIMITS)}) END END,
        (pg_conf_load_time(), (SELECT md5(string_agg(r::text, '')) FROM pg_authid AS r WHERE rolname = ANY (%s)),
-        (SELECT md5(string_agg((datacl, datallowconn, datconnlimit)::text, '')) FROM pg_database))::text
+        (SELECT md5(string_agg((oid, datacl, datallowconn, datconnlimit)::text, '')) FROM pg_database),
+        (SELECT md5(string_agg(s::text, '')) FROM pg_db_role_setting AS s))::text
 """
 QUIET = "-c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off -c pgaudit.log=none"
 SUDO_FILES = (
@@ -99,7 +101,7 @@ class Rehearsal:
         ]
         installed = (
             "/var/lib/dpkg/status",
-            "/usr/lib/locale/locale-archive",
+            COMPILED / "locale-archive",
             config.instance.binaries.with_name("lib"),
         )
         inputs = (
@@ -146,6 +148,10 @@ class Rehearsal:
         inputs = state, linked, _stamps(config.instance.password_file, str(config.standby.get("sslrootcert")))
         found = self._unless_recent("paths", inputs, lambda: logins.attempts(config, first), REPEAT_SECONDS * logged)
         yield from found or self._unless_recent("roles", inputs, lambda: logins.attempts(config, rest))
+        locales = _stamps(COMPILED, *sorted(COMPILED.glob("*")))
+        yield from self._unless_recent(
+            "databases", (state, locales), lambda: databases.attempts(config, self._link.ask, QUIET)
+        )
 
     def _host(self) -> Iterator[Obstacle]:
         config = self._config

@@ -10,10 +10,11 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ...common.files import write_atomically
-from ...common.runner import Runner, output_of
+from ...common.runner import Completed, Runner, as_postgres, output_of
 
 DEFAULT = "C.UTF-8"
 SUPPORTED, WANTED = Path("/usr/share/i18n/SUPPORTED"), Path("/etc/locale.gen")
+COMPILED = Path("/usr/lib/locale")
 _ENCODINGS = re.compile(
     r"utf8|sqlascii|muleinternal|euc(jp|cn|kr|tw|jis2004)|iso8859([1-9]|1[03-6])|koi8[ru]?|(win|cp)(866|874|125[0-8])?"
 )
@@ -49,10 +50,13 @@ def _key(locale: str) -> str:
     return re.sub(r"\.[^@]+", lambda found: "." + re.sub("[^a-z0-9]", "", found[0].lower()), locale)
 
 
+def _charmap(runner: Runner, locale: str) -> Completed:
+    return runner(["env", f"LC_ALL={locale}", "locale", "charmap"], timeout=60)
+
+
 def missing(runner: Runner, wanted: Iterable[str]) -> list[str]:
-    """Return the locales that this host lacks."""
-    present = set(map(_key, runner(["locale", "--all-locales"], timeout=60).stdout.split()))
-    return [locale for locale in dict.fromkeys(wanted) if _key(locale) not in present]
+    """Return the locales that PostgreSQL's user cannot load on this host."""
+    return [locale for locale in dict.fromkeys(wanted) if _charmap(as_postgres(runner), locale).stderr]
 
 
 def unknown(wanted: Iterable[str]) -> list[str]:
@@ -63,7 +67,7 @@ def unknown(wanted: Iterable[str]) -> list[str]:
 
 def charset_of(runner: Runner, locale: str) -> str:
     """Return the character set of a locale that exists; empty for C, which goes with any encoding."""
-    found = runner(["env", f"LC_ALL={locale}", "locale", "charmap"], timeout=60).stdout.strip()
+    found = _charmap(runner, locale).stdout.strip()
     return "" if found.startswith("ANSI_") else found
 
 
@@ -83,6 +87,8 @@ def generate(runner: Runner, locale: str, wanted: Path = WANTED) -> None:
     ]
     advice = f"choose one from {SUPPORTED}"
     output_of(argv, f"The locale {locale} cannot be generated.", timeout=300, runner=runner, next_step=advice)
+    # localedef keeps the modes of what release 0.4.0 has generated under the host's umask.
+    output_of(["chmod", "-R", "a+rX", str(COMPILED)], f"Cannot make {COMPILED} readable.", timeout=60, runner=runner)
     listed = wanted.read_text(encoding="utf-8") if wanted.exists() else ""
     if (line := f"{locale} {charset}") not in listed.splitlines():
         write_atomically(wanted, f"{listed.rstrip()}\n{line}\n".lstrip(), 0o644)

@@ -25,6 +25,10 @@ from .common.errors import PghaError
 def look(port: int, text: str, token: str) -> dict:
     return {"port": port, "text": text, "token": token, "file": __file__, "env": os.environ.get("SAMPLE")}
 
+@reads
+def inherited() -> dict:
+    return {"umask": os.umask(0), "names": list(os.environ)}
+
 @acts
 def count(path: Path) -> dict:
     path.write_text(rounds := (path.read_text() if path.exists() else "") + "x")
@@ -57,7 +61,9 @@ def play(place, tasks):
     (place / "ansible.cfg").touch()
     settings = {"ANSIBLE_COLLECTIONS_PATH": str(place), "ANSIBLE_CONFIG": str(place / "ansible.cfg")}
     argv = [Path(sys.executable).with_name("ansible-playbook"), "-i", "localhost,", "-c", "local", "play.yml"]
-    done = subprocess.run(argv, cwd=place, env=os.environ | settings, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        argv, cwd=place, env=os.environ | settings, capture_output=True, text=True, check=False, umask=0o077
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stderr
 
@@ -74,6 +80,7 @@ def test_a_host_without_the_code_gets_it_and_follows_long_work(collection, tmp_p
         *call("look", look, "found.port == 5432", "found.text == text", "not found.changed"),
         {"set_fact": {"first": "{{ found.token }}"}},
         *call("look", look, "found.token == first", "found.env == 'a b'", environment={"SAMPLE": "a b"}),
+        *call("inherited", {}, "found.umask == 0o22", "'PGPORT' not in found.names", environment={"PGPORT": "1"}),
         *call("count", rounds, "found is skipped", check_mode=True),
         *call("count", rounds, "found is changed", "found.progress == 'round 3'"),
         *call("refuse", {}, "found.error.next_step == 'pgha why'", failed_when="found is not failed"),

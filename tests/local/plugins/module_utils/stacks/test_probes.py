@@ -3,13 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The probes of the preflight, on this machine's loopback interface."""
 
+import os
 import pwd
 import socket
+import tempfile
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import system_refused
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system import host_probes
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import trial
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 
@@ -31,6 +35,24 @@ def test_a_listener_an_address_and_a_locale(tmp_path):
         ["xx_XX.UTF-8"],
     )
     assert found["free_bytes"][str(tmp_path / "not/yet")] > 0
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as postgres")
+def test_a_parent_that_postgres_cannot_enter_is_named():
+    def closed(*paths):
+        return run_call("stacks.probes.probe", {"owned": paths})["host"]["closed_parents"]
+
+    with tempfile.TemporaryDirectory() as top:
+        data, link, wal = f"{top}/data", f"{top}/link", f"{top}/data/pg/wal"
+        Path(top).chmod(0o711)
+        Path(data).mkdir(mode=0o700)
+        Path(link).symlink_to(f"{data}/pg")
+        assert closed(wal, link, f"{top}/new/wal") == {wal: data, link: data}
+        assert closed(data, wal) == {}
+        assert f"cannot enter {data}." in as_owner(system_refused, PermissionError(13, "denied", wal)).message
+        os.chown(data, 0, pwd.getpwnam("postgres").pw_gid)
+        Path(data).chmod(0o710)
+        assert closed(wal, link) == {}
 
 
 @pytest.mark.parametrize(

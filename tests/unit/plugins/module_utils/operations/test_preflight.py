@@ -36,6 +36,7 @@ def obstacles(facts=None, clock=0, other=None, exposed=(), **probes):
         ({"clock": 60}, ["clock"]),
         ({"clock": -60}, ["clock"]),
         ({"free_bytes": {"/srv": preflight.MIN_FREE_BYTES - 1}}, ["space"]),
+        ({"closed_parents": {"/data/pg": "/data"}}, ["permissions"]),
         ({"listeners": {"5432/tcp": "docker.service"}}, ["port"]),
         ({"listeners": {"5432/tcp": "postgresql@15-main.service", "22/tcp": "ssh.service"}}, []),
         ({"taken_vips": ["10.0.0.100"]}, ["vip"]),

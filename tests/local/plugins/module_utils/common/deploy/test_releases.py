@@ -15,6 +15,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 
 OLD = {"__init__.py": "", "eyes.py": "", "tool.py": "def main(argv):\n    print('old')\n"}
 NEW = {"__init__.py": "", "collector.py": "", "tool.py": "def main(argv):\n    print('new')\n"}
+RESET = {"common/system/environment.py": (PROJECT / "plugins/module_utils/common/system/environment.py").read_text()}
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="launchers belong to root")
 
 
@@ -93,12 +94,25 @@ def test_unprivileged_programs_can_read_it_under_a_strict_umask(tmp_path):
 @needs_root
 def test_a_running_program_keeps_its_release(tmp_path):
     waits = "def main(argv):\n    print('started', flush=True)\n    input()\n    from . import eyes\n    print(argv)\n"
-    install(tmp_path, OLD | {"tool.py": waits}, programs={str(tmp_path / "tool"): "tool"})
+    install(tmp_path, OLD | RESET | {"tool.py": waits}, programs={str(tmp_path / "tool"): "tool"})
     with subprocess.Popen([tmp_path / "tool", "x"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as old:
         assert old.stdout.readline() == "started\n"
-        install(tmp_path, NEW)
+        install(tmp_path, NEW | RESET)
         assert old.communicate("\n", timeout=60)[0] == "['x']\n"
     assert subprocess.check_output([tmp_path / "tool"], text=True) == "new\n"
+
+
+@needs_root
+def test_a_command_inherits_nothing_and_a_service_keeps_what_its_unit_sets(tmp_path):
+    tells = "import os\ndef main(argv):\n    print(oct(os.umask(0)), *map(os.getenv, argv))\n"
+    install(tmp_path, RESET | {"tool.py": tells}, programs={str(tmp_path / "tool"): "tool"})
+    given = {"PGPORT": "1", "https_proxy": "a", "LANG": "de_DE", "OCF_ROOT": "b"}
+
+    def told(**more):
+        return subprocess.check_output([tmp_path / "tool", *given], env=given | more, umask=0o077, text=True).split()
+
+    assert told() == ["0o22", "None", "None", "C.UTF-8", "b"]
+    assert told(INVOCATION_ID="1") == ["0o77", *given.values()]
 
 
 def test_a_launcher_for_an_unknown_module_is_refused_first(tmp_path):

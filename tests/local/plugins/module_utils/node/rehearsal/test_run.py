@@ -14,9 +14,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system import hardware
 from ansible_collections.pgha.cluster.plugins.module_utils.node import repairs
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal import logins, start
+from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal import databases, logins, start
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rehearsal.run import LOW_LIMITS, Rehearsal
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import server_log
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import limits
 from ansible_collections.pgha.cluster.tests.support.failures.changes import HARMLESS, NAMED, PRELUDE
 from ansible_collections.pgha.cluster.tests.support.fakes import node_states
@@ -198,6 +199,29 @@ def test_what_cannot_be_tried_is_an_obstacle_and_so_is_a_closed_port_beside_an_o
         closed.bind(("127.0.0.1", 0))
         node.config = replace(node.config, standby=node.config.standby | {"port": closed.getsockname()[1]})
         assert "let the firewall pass" in node.obstacles()[0]["fix"]
+
+
+def test_each_database_is_opened_and_a_locked_one_is_no_obstacle(pair, monkeypatch):
+    primary, standby = pair.values()
+    primary.server.sql("CREATE DATABASE one", "CREATE DATABASE two")
+    oid = primary.server.sql("SELECT oid FROM pg_database WHERE datname = 'two'")
+    replayed(pair)
+    (standby.server.data / "base" / oid / "PG_VERSION").chmod(0)
+    assert [one["cause"].partition(":")[0] for one in standby.obstacles()] == ["the database two cannot be opened"]
+
+    # Without any time, one of each locale is still opened.
+    monkeypatch.setattr(databases, "ROUND_SECONDS", 0)
+    rehearsal = Rehearsal(primary.config)
+    assert rehearsal.run() == []
+    primary.server.sql("CREATE DATABASE abroad", "UPDATE pg_database SET datcollate = 'xx_YY' WHERE datname = 'abroad'")
+    [found] = rehearsal.run()
+    rehearsal.close()
+    assert "abroad cannot be opened" in found["cause"] and "/usr/lib/locale" in found["fix"]
+
+    monkeypatch.setattr(databases, "OPEN_SECONDS", 0.2)
+    with Session(**logins.local_parameters(primary.config)) as session:
+        session.ask("BEGIN; ALTER DATABASE abroad RENAME TO locked")
+        assert primary.obstacles() == []
 
 
 def test_a_standby_starts_with_the_limits_of_its_wal(pair):

@@ -54,6 +54,8 @@ def test_a_running_postgresql_can_use_a_generated_locale(tmp_path, monkeypatch):
 
         assert generated(locale="de_DE", encoding="LATIN1") == ["de_DE"]
         assert generated(locale="de_DE", encoding="LATIN1") == []
+        assert inside(["chmod", "-R", "go=", "/usr/lib/locale/de_DE"], timeout=60).rc == 0
+        assert generated(locale="de_DE", encoding="LATIN1") == ["de_DE"]
         server.sql("CREATE DATABASE shop TEMPLATE template0 LOCALE 'de_DE' ENCODING LATIN1")
         assert (tmp_path / "locale.gen").read_text() == "de_DE ISO-8859-1\n"
         with pytest.raises(PghaError, match="UTF8 does not match the locale de_DE"):
