@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
@@ -19,9 +19,11 @@ from ..module_utils.inventory.postgresql.config_files import SERIALISERS, check_
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
-from ..module_utils.inventory.variables import normalise
+from ..module_utils.inventory.variables import canonical, normalise
+from ..module_utils.model.inventory import mapping
 from .controller_files import read_text
 
+CORRECT = "correct the inventory and run this again. No host was changed."
 OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
 
 
@@ -37,6 +39,26 @@ def refuse_invalid_options(templar: Any, extra_vars: Mapping[str, Any]) -> None:
     refuse_unknown(extra_vars)
 
 
+@contextlib.contextmanager
+def _noting(errors: list[PghaError]) -> Iterator[None]:
+    """Add the error of a check to a list, so that the next check runs too."""
+    try:
+        yield
+    except PghaError as error:
+        errors.append(error)
+    except AnsibleError:
+        # It may follow from an earlier error, which is the clearer one.
+        if not errors:
+            raise
+
+
+def _refuse(errors: list[PghaError]) -> None:
+    if len(errors) > 1:
+        raise PghaError("\n".join(dict.fromkeys(error.message for error in errors)), next_step=CORRECT)
+    if errors:
+        raise errors[0]
+
+
 class ControllerChecks:
     """The checks of one task. Its methods raise :class:`PghaError`."""
 
@@ -44,33 +66,38 @@ class ControllerChecks:
         self._templar = templar
 
     def inventory(self, servers: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-        """Check the variables of every host first."""
+        """Check the variables of every host, and raise the errors of all checks at once."""
         groups = variables["groups"]
         nodes = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_database", ())]
         names = dict.fromkeys(name for group in OTHER_GROUPS for name in groups.get(group, ()))
         others = [variables["hostvars"].raw_get(name) for name in names]
-        refuse_unknown({name for host in (variables, *nodes, *others) for name in host})
-        refuse_different(variables, nodes)
         per_node = [self._config_values(node) for node in nodes]
-        warnings = check_config_files(per_node)
-        self._check_certificates((*nodes, *others))
-        values = self._cluster_values(variables) | self._node_values(nodes, per_node)
-        result = check(servers, values)
-        for name in ("standby_of", "standby_cluster"):
-            if written := normalise(name, values.get(name)).get("ca"):
-                authority(written, read_text)
+        errors: list[PghaError] = []
+        with _noting(errors):
+            refuse_unknown({name for host in (variables, *nodes, *others) for name in host})
+        with _noting(errors):
+            refuse_different(variables, nodes)
+        with _noting(errors):
+            warnings = check_config_files(per_node)
+        for host in (*nodes, *others):
+            with _noting(errors):
+                self._check_certificate(host)
+        with _noting(errors):
+            values = self._cluster_values(variables) | self._node_values(nodes, per_node)
+            result = check(servers, values)
+            for name in ("standby_of", "standby_cluster"):
+                if written := normalise(name, values.get(name)).get("ca"):
+                    authority(written, read_text)
+        _refuse(errors)
         return {**result, "warnings": result["warnings"] + warnings}
 
-    def _check_certificates(self, hosts: Iterable[Mapping[str, Any]]) -> None:
-        for host in (host for host in hosts if "pgha_tls" in host):
+    def _check_certificate(self, host: Mapping[str, Any]) -> None:
+        if "pgha_tls" in host:
             written = self._templar.copy_with_new_env(available_variables=host).template(host["pgha_tls"])
             try:
                 own_certificate(written, read_text)
             except PghaError as error:
-                raise PghaError(
-                    f"{host['inventory_hostname']}: {error.message}.",
-                    next_step="correct the inventory and run this again. No host was changed.",
-                ) from None
+                raise PghaError(f"{host['inventory_hostname']}: {error.message}.", next_step=CORRECT) from None
 
     def _cluster_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Return the cluster-wide variables that validation checks, templated but not normalised."""
@@ -97,7 +124,9 @@ class ControllerChecks:
         if not servers:
             return {}
         return {
-            "postgresql_settings": per_node[0].get("pgha_postgresql_settings"),
+            "postgresql_settings": mapping(
+                canonical("postgresql_settings", per_node[0].get("pgha_postgresql_settings"))
+            ),
             "locale": str(servers[0].get("postgresql_locale", "")),
         }
 

@@ -58,14 +58,27 @@ def test_an_invalid_option_is_refused_before_anything_acts_on_it(tmp_path: Path)
 
 def test_values_for_configuration_files_are_refused_on_the_controller(tmp_path: Path) -> None:
     variables = {
-        "pgha_postgresql_settings": {"work_mem": "{{ ansible_facts.memtotal_mb }}kB", "archive_command": ["a", "b"]},
-        "postgresql_hba": [{"type": "local", "database": "all", "user": "alice bob"}],
+        "pgha_postgresql_settings": {"work_mem": "{{ ansible_facts.memtotal_mb }}kB", "archive_command": ["a", "b"]}
+        | {"datestyle": {}, "log_filename": "'x.log'", "archive_cleanup_command": "'/opt/my tool'"},
+        "postgresql_hba": [
+            {"type": "local", "database": "all", "user": "alice bob", "method": "trust"},
+            {"database": "all", "user": "all", "address": "10.0.0.0/8", "method": "md5"},
+        ],
+        "pgha_clustr_name": "shop",
         "pgha_hooks": {"email": "dba@example.com"},
         "corosync_settings": {"loging": {"debug": True}},
     }
-    said = played(tmp_path, "deploy", inventory=yaml.safe_dump({"all": {"hosts": {"n2": variables}}}))
+    said = played(
+        tmp_path, "deploy", inventory=yaml.safe_dump({"all": {"hosts": {"n2": variables}}}), pgha_primary="n9"
+    )
     assert "pgha_postgresql_settings: archive_command: takes one value" in said
     assert "postgresql_hba: entry 1: user: " in said
+    assert "postgresql_hba: entry 1: method: trust is refused, because it admits" in said
+    assert "postgresql_hba: entry 2: method: md5 is refused, because its hashes" in said
+    assert "datestyle: takes a string" in said
+    assert "log_filename: the single quotes" in said and "archive_cleanup_command" not in said
+    assert "Unknown variable pgha_clustr_name" in said
+    assert "pgha_primary: " in said
     assert "corosync_settings: the section loging" in said
     assert "pgha_hooks: must be" in said
     assert "(2/5)" not in said

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ...common.errors import PghaError
@@ -36,6 +36,17 @@ def _hooks(written: Any) -> None:
     # The message does not quote the URL, which is often a password.
     if hooks.get("webhook") and not re.match(r"https?://[^/\s]+", hooks["webhook"], re.IGNORECASE):
         raise PghaError("pgha_hooks: the webhook must be a URL that starts with http:// or https://")
+
+
+def _quoted_settings(written: Any) -> Iterator[str]:
+    """Find values that were copied from postgresql.conf with their quotes. In a command, the shell removes those."""
+    settings = canonical("postgresql_settings", written)
+    for name, value in settings.items() if isinstance(settings, Mapping) else ():
+        if isinstance(value, str) and not name.endswith("_command") and re.fullmatch(r"'([^']|'')*'", value.strip()):
+            yield (
+                f"pgha_postgresql_settings: {name}: the single quotes would become part of the value, because the "
+                "deploy adds those of postgresql.conf; remove them"
+            )
 
 
 SERIALISERS: dict[str, Callable[[Any], object]] = {
@@ -64,9 +75,10 @@ def check_config_files(nodes: Iterable[Mapping[str, Any]]) -> list[str]:
             try:
                 SERIALISERS[name](value)
             except PghaError as error:
-                problems.append(error.message)
+                problems += error.message.splitlines()
             else:
                 warnings += shadowed(value) if name == "postgresql_hba" else []
+        problems += _quoted_settings(variables.get("pgha_postgresql_settings"))
     if problems:
         raise PghaError(
             "The inventory has values that cannot be written to a configuration file:\n"

@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Any
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, refuse_all
 
 _NAME = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)?")
 _IDENTIFIER_LISTS = frozenset({"search_path", "temp_tablespaces"})
@@ -110,16 +110,17 @@ def _literal(value: str | bool | float) -> str:
 def render_settings(settings: Any, variable: str = "postgresql_settings") -> str:
     """Return the lines of a postgresql.conf, sorted by name.
 
-    :raises PghaError: names the variable and the setting that cannot be serialised.
+    :raises PghaError: with a line for each setting that cannot be serialised.
     """
     if not isinstance(settings, Mapping):
         raise PghaError(f"{variable}: must be a mapping of setting names to values")
-    lines = []
+    lines, problems = [], []
     for name, value in sorted(canonical_settings(settings).items()):
         try:
             lines.append(f"{name} = {_literal(setting_value(name, value))}\n")
         except PghaError as error:
-            raise PghaError(f"{variable}: {name}: {error.message}") from None
+            problems.append(f"{variable}: {name}: {error.message}")
+    refuse_all(problems)
     return "".join(lines)
 
 

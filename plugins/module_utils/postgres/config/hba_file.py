@@ -11,15 +11,23 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, refuse_all
 from ...common.text import spellings
 
 TYPES = ("local", "host", "hostssl", "hostgssenc")
 METHODS = ("scram-sha-256", "cert", "peer", "ldap", "radius", "gss", "pam", "reject")
+_REFUSED = {
+    "trust": "it admits anyone without a password; use scram-sha-256, or peer for the type local",
+    "md5": "its hashes can be used as passwords; use scram-sha-256, and set each md5 password again",
+    "password": "it sends the password itself to the server; use scram-sha-256",
+    "ident": "it believes the client's host; use scram-sha-256, or peer for the type local",
+    "hostnossl": "it admits only unencrypted connections; use hostssl, or host for clients without TLS",
+}
+Item = TypeVar("Item")
 _KEYS = ("type", "database", "user", "address", "method", "options")
 _ITEM = re.compile(r'(?:"[^"]*"|[^",])+')
 _TOKEN = re.compile(r'(?:"[^"]*"|[^\s",#])+')
@@ -128,7 +136,10 @@ def _options(value: Any) -> str:
 def _choice(value: Any, choices: tuple[str, ...], default: str) -> str:
     found = default if spellings.is_empty(value) else spellings.keyword(value)
     if found not in choices:
-        raise PghaError(f"{value!r} is not one of {', '.join(choices)}")
+        why = _REFUSED.get(str(found))
+        raise PghaError(
+            f"{found} is refused, because {why}" if why else f"{value!r} is not one of {', '.join(choices)}"
+        )
     return str(found)
 
 
@@ -145,30 +156,37 @@ def _entries(written: Any) -> Iterator[Entry]:
         "method": lambda value: _choice(value, METHODS, "scram-sha-256"),
         "options": _options,
     }
-    fields = {}
+    fields, problems = {}, []
     for key, read in readers.items():
         try:
             fields[key] = read(entry.get(key))
         except PghaError as error:
-            raise PghaError(f"{key}: {error.message}") from None
-    if (fields["type"] == "local") == bool(fields["address"]):
-        raise PghaError("address: must be omitted for type local, and is required for every other type")
+            problems.append(f"{key}: {error.message}")
+    if {"type", "address"} <= fields.keys() and (fields["type"] == "local") == bool(fields["address"]):
+        problems.append("address: must be omitted for type local, and is required for every other type")
+    refuse_all(problems)
     for one in fields["address"] or [""]:
         yield Entry(**{**fields, "address": one})
+
+
+def _read_all(variable: str, written: Any, read: Callable[[Any], Iterable[Item]]) -> list[Item]:
+    found: list[Item] = []
+    problems = []
+    for number, entry in enumerate(spellings.sequence(written), 1):
+        try:
+            found += read(entry) if entry != {} else ()
+        except PghaError as error:
+            problems += [f"{variable}: entry {number}: {line}" for line in error.message.splitlines()]
+    refuse_all(problems)
+    return found
 
 
 def entries(written: Any) -> list[Entry]:
     """Read ``postgresql_hba``.
 
-    :raises PghaError: names the entry and the key that cannot be serialised.
+    :raises PghaError: with a line for each entry and key that cannot be serialised.
     """
-    found: list[Entry] = []
-    for number, entry in enumerate(spellings.sequence(written), 1):
-        try:
-            found += _entries(entry) if entry != {} else ()
-        except PghaError as error:
-            raise PghaError(f"postgresql_hba: entry {number}: {error.message}") from None
-    return found
+    return _read_all("postgresql_hba", written, _entries)
 
 
 def _ident_name(value: Any) -> str:
@@ -194,15 +212,9 @@ def _ident_lines(written: Any) -> Iterator[str]:
 def ident_lines(written: Any) -> list[str]:
     """Read ``postgresql_ident``, and return the lines of pg_ident.conf.
 
-    :raises PghaError: names the entry that cannot be serialised.
+    :raises PghaError: with a line for each entry that cannot be serialised.
     """
-    found: list[str] = []
-    for number, entry in enumerate(spellings.sequence(written), 1):
-        try:
-            found += _ident_lines(entry) if entry != {} else ()
-        except PghaError as error:
-            raise PghaError(f"postgresql_ident: entry {number}: {error.message}") from None
-    return found
+    return _read_all("postgresql_ident", written, _ident_lines)
 
 
 def shadowed(written: Any) -> list[str]:
