@@ -8,6 +8,7 @@ The steps between them are for the features that a set-up has, and for the fault
 
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import listens
@@ -20,7 +21,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers import health, users
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 on = pytest.mark.on
@@ -46,7 +47,26 @@ def test_deploy_with_monitoring(cluster, application):
     must_deploy_and_start(application)
 
 
-@on("cloud", "patroni", "drbd", "three_nodes", "patroni_etcd")
+@on("cloud")
+def test_deploy_on_a_hardened_company_image(cluster, application):
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(users.harden, cluster.lab))
+    cluster.playbooks.variables["ansible_user"] = users.SUDO_USER
+    cluster.playbooks.variables["pgha_databases"] = [{"name": "shop", "owner": "shop", "locale": "en_US.UTF-8"}]
+    found = cluster.playbooks.run("preflight", postgresql_wal_directory="/home/dba/pg/wal").output
+    assert re.findall(r"Obstacle: ([^,]*,[^,]*)", found) == [
+        f"On {name}, postgres cannot enter /home/dba" for name in cluster.database
+    ], found[-3000:]
+    must_deploy_and_start(application)
+    as_operator = f"runuser -u {users.SUDO_USER} -- sudo"
+    for node in cluster.servers():
+        assert node.must(f"{as_operator} sh -c 'umask; echo $PGPORT'").split() == ["0077", "6543"]
+        assert application.ask("SELECT 'a' < 'B'", node) == "t"
+    check = f"{as_operator} pgha switchover --check"
+    wait_until(lambda: cluster.primary().ssh(check).rc == 0, 60, "pgha works in the operator's environment")
+
+
+@on("patroni", "drbd", "three_nodes", "patroni_etcd")
 def test_deploy(application):
     must_deploy_and_start(application)
 
