@@ -257,6 +257,7 @@ _OTHERS = {
     "pacemaker_from_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
     "pacemaker_of_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
     "vote_from_0_1_0": Setup(Example("vote"), commit=releases.FORMAT_1),
+    "extensions": Setup(Example("vote", release="trixie", additions=(BACKUPS,))),
 }
 
 
