@@ -17,7 +17,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.config import EX
 from ansible_collections.pgha.cluster.tests.support.clients import drivers
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults, sickness
-from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps, subscriber, upgrades
+from ansible_collections.pgha.cluster.tests.support.operations import (
+    etcd_steps,
+    slow_steps,
+    steps,
+    subscriber,
+    upgrades,
+)
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -137,6 +143,11 @@ def test_crash(application):
 @on("three_nodes", long=["cloud"])
 def test_a_subscription_skips_no_row(application):
     subscriber.must_skip_no_row(application)
+
+
+@on("keepalived")
+def test_a_catalog_lock_moves_nothing(application):
+    slow_steps.must_outlast_a_catalog_lock(application)
 
 
 @on("vote", long=["keepalived"])
