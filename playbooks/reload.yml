@@ -32,6 +32,7 @@
 - name: Reload the proxies
   hosts: "{{ ['pgha_database'] + groups['pgha_proxy'] | default([]) }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -52,6 +53,7 @@
 - name: Reload PostgreSQL
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

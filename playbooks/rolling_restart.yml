@@ -71,7 +71,6 @@
 - name: Lower the limits that WAL records
   hosts: "{{ __pgha_order.first | default([]) + [__pgha_order.in_place | default('', true) or '!all'] }}"
   serial: 1
-  any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -95,7 +94,6 @@
 - name: Restart the standbys one at a time
   hosts: pgha_database
   serial: 1
-  any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -114,6 +112,7 @@
 - name: Restart the old primary
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -124,7 +123,6 @@
 
 - name: Reboot the other hosts one at a time
   hosts: "{{ hostvars['localhost']['pgha_restart_order']['hosts'] | default([]) or ['!all'] }}"
-  any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

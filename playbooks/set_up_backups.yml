@@ -4,6 +4,7 @@
 - name: Start the backups
   hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/backups.yml]
   environment: "{{ pgha_module_environment }}"

@@ -4,6 +4,7 @@
 - name: Apply the settings and the access rules
   hosts: "{{ __pgha_proxy_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

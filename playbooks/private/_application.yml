@@ -4,6 +4,7 @@
 - name: Set up the application's roles and databases
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml, ../vars/move.yml]
   environment: "{{ pgha_module_environment }}"

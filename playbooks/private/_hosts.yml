@@ -4,6 +4,7 @@
 - name: Prepare the hosts
   hosts: "{{ __pgha_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -58,6 +59,7 @@
 - name: Set up the witness
   hosts: pgha_vote
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

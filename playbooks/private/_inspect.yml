@@ -4,6 +4,7 @@
 - name: Inspect the hosts
   hosts: "{{ __pgha_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

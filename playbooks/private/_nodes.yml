@@ -4,6 +4,7 @@
 - name: Set up the repository host
   hosts: "{{ groups['pgha_backup'] | default([]) or ['!all'] }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -17,6 +18,7 @@
 - name: Set up the database nodes
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -146,6 +148,7 @@
 - name: Remove an etcd member that is no longer needed
   hosts: "{{ __pgha_nodes + groups['pgha_vote'] | default([]) }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

@@ -4,6 +4,7 @@
 - name: Set up the proxies
   hosts: "{{ __pgha_proxy_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -50,6 +51,7 @@
 - name: Remove what PgBouncer no longer uses
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
