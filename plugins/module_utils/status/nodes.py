@@ -147,6 +147,11 @@ def _not_serving(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     """Report the most likely cause. An inaccessible shared disk is a storage finding, and no rebuild would help."""
     # A node that was not queried may be the primary.
     rejoin = node.rejoin if any(other.is_primary or not other.queried for other in cluster.nodes) else None
+    if rejoin and "password authentication failed" in rejoin.text:
+        # A rebuild would use the same password file.
+        message = f"{node.name} cannot rejoin with the passwords that it has, as after an interrupted rotation"
+        yield Finding(Code.REJOIN_WAITING, f"{message} ({rejoin.text})", cluster.config.play("deploy"))
+        return
     if rejoin and not rejoin.needs_operator:
         action = f"{RECHECK}; or, if it persists: {cluster.config.play('rebuild_standby', node.name)}"
         yield Finding(Code.REJOIN_IN_PROGRESS, f"{node.name} is rejoining by itself ({rejoin.text})", action)

@@ -42,6 +42,7 @@ def _pgha(tmp_path, capsys):
         (with_manager(STANDBY, primary="", switchover=True), 1, "a switchover is in progress"),
         (replace(STOPPED, rejoin=RejoinView("running", "rewind")), 1, "n2 is rejoining by itself (running, rewind)"),
         (replace(STOPPED, rejoin=RejoinView("waiting", "a|b")), 2, "does not rejoin by itself: a/b | lag=U;"),
+        (replace(STOPPED, rejoin=RejoinView("failed", "password authentication failed")), 2, "interrupted rotation"),
         (with_manager(STANDBY, primary=""), 2, "there is no primary"),
         (with_manager(STANDBY, quorum=False), 2, "have no quorum"),
         (with_manager(PRIMARY, fencing={"n2": "failed"}), 2, "fencing of n2 failed"),
