@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
+# Then it creates the extensions that have waited for it.
 # Clients see the pause of one switchover; to lower max_connections or a related limit, that of one restart of the primary.
 # `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
 # PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd. `os_updates` installs all
@@ -120,6 +121,32 @@
     - name: Restart the old primary, now a standby
       ansible.builtin.include_tasks: tasks/restart_standby.yml
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
+
+- name: Create the extensions that have waited for the restart
+  hosts: pgha_database
+  any_errors_fatal: true
+  max_fail_percentage: 99
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if no database is declared, or its schema is frozen for a logical move
+      ansible.builtin.meta: end_play
+      when: not pgha_config.databases or pgha_config.move | length > 0
+
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
+    - name: Create them on the primary
+      pgha.cluster._node:
+        call: postgres.contents.after_restart.create_extensions
+        with:
+          instance: "{{ __postgresql_instance }}"
+          users: "{{ pgha_config.users }}"
+          databases: "{{ pgha_config.databases }}"
 
 - name: Reboot the other hosts one at a time
   hosts: "{{ hostvars['localhost']['pgha_restart_order']['hosts'] | default([]) or ['!all'] }}"

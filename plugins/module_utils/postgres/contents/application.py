@@ -331,7 +331,7 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
         _drop(server, users, databases, existing)
     restart = [
         f"The extension {extension} is not created in {', '.join(names)} yet, because PostgreSQL has to restart to "
-        "load its library or settings. Run rolling_restart.yml, and then deploy again."
+        "load its library or settings. Run rolling_restart.yml, which then creates it."
         for extension, names in pending.items()
     ]
     return {**server.result(), "pending": pending, "warnings": restart + warnings}
