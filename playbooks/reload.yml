@@ -50,6 +50,11 @@
         __pgha_entry: access
         __pgha_proxies: "{{ pgha_config.local_proxies }}"
 
+- name: Trust the authorities of the new certificates
+  ansible.builtin.import_playbook: private/_trust.yml
+  vars:
+    __pgha_keep_former: true
+
 - name: Reload PostgreSQL
   hosts: pgha_database
   any_errors_fatal: true
@@ -62,6 +67,11 @@
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: reload
+
+- name: Stop trusting the former authorities
+  ansible.builtin.import_playbook: private/_trust.yml
+  vars:
+    __pgha_keep_former: false
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

@@ -1,14 +1,27 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Internal: the phases of deploy.yml that change the hosts. Do not run it alone: it needs the results of the earlier plays.
+#
+# With any_errors_fatal alone, Ansible counts a host that becomes unreachable twice, and runs the later plays on the remaining groups.
+# max_fail_percentage ends the run there.
 - name: Compare with the last deploy
   ansible.builtin.import_playbook: private/_compare.yml
 
 - name: Prepare the hosts
   ansible.builtin.import_playbook: private/_hosts.yml
 
+- name: Trust the authorities of the new certificates
+  ansible.builtin.import_playbook: private/_trust.yml
+  vars:
+    __pgha_keep_former: true
+
 - name: Set up the database nodes
   ansible.builtin.import_playbook: private/_nodes.yml
+
+- name: Stop trusting the former authorities
+  ansible.builtin.import_playbook: private/_trust.yml
+  vars:
+    __pgha_keep_former: false
 
 - name: Apply the settings and the access rules
   ansible.builtin.import_playbook: private/_access.yml

@@ -33,6 +33,9 @@ __pgha_stanzas: >-
 # The parts of a deploy that have something to do, after _compare.yml.
 __pgha_due: "{{ pgha_due.phases | default([]) }}"
 
+# The authorities that a host still trusts although the inventory no longer has them, between the two runs of _trust.yml.
+__pgha_former_authorities: "{{ __pgha_trust.former | default('') }}"
+
 # Whether this is a standby cluster, after _plan_data.yml.
 __pgha_follows: "{{ 'follow' in (hostvars['localhost'].pgha_data_plan.actions | default({})).values() }}"
 
@@ -72,4 +75,4 @@ postgresql_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 postgresql_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
 postgresql_tls_names: "{{ pgha_config.server_names }}"
 postgresql_tls_own: "{{ pgha_config.own_tls }}"
-postgresql_tls_trusted: "{{ pgha_config.authorities }}"
+postgresql_tls_trusted: "{{ pgha_config.authorities ~ __pgha_former_authorities }}"

@@ -42,7 +42,11 @@ options:
     suboptions:
       name: {description: The unit., type: str, required: true}
       files: {description: The files and directories that it reads., type: list, elements: path, default: []}
-      on_change: {description: How it reads them again., type: str, choices: [restarted, reloaded], default: restarted}
+      on_change:
+        description: How it reads them again. V(warned) leaves that to the operator, and shows O(services[].warning).
+        type: str
+        choices: [restarted, reloaded, warned]
+        default: restarted
       start: {description: Start and enable it. Otherwise it is only disabled., type: bool, default: true}
       port: {description: The port to wait for., type: int}
       answers: {description: After a change it must serve each of these URLs with this text in it., type: dict}

@@ -11,9 +11,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
+from ..common.deploy.certificates import pem_certificates
 from ..common.errors import UNCHANGED, PghaError
 from ..common.unknown import Unknown
-from ..inventory.postgresql.certificates import is_key_of, is_ours, pem_certificates
+from ..inventory.postgresql.certificates import is_key_of, is_ours
 from ..stacks.installed import AUTHORITY, Installed
 from ..storage.drbd import exposure
 

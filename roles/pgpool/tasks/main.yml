@@ -68,9 +68,17 @@
               - "{{ __pgpool_unit }}"
               - "{{ __pgpool_directory }}/pgpool.conf"
               - "{{ __pgpool_directory }}/key"
-              - "{{ __pgpool_directory }}/server.crt"
-              - "{{ __pgpool_directory }}/ca.crt"
             port: "{{ pgpool_port }}"
+          - name: "{{ __pgpool_unit | basename }}"
+            files: ["{{ __pgpool_directory }}/server.crt"]
+            port: "{{ pgpool_port }}"
+            only_if: "{{ pgpool_tls_renew }}"
+          - name: "{{ __pgpool_unit | basename }}"
+            files: ["{{ __pgpool_directory }}/server.crt"]
+            on_change: warned
+            warning: >-
+              Pgpool-II on {{ inventory_hostname }} presents its previous certificate until it restarts, which disconnects its clients.
+              To restart it, run rolling_restart.yml.
           - name: "{{ __pgpool_unit | basename }}"
             files: ["{{ __pgpool_directory }}/pool_passwd", "{{ __pgpool_directory }}/pool_hba.conf"]
             on_change: reloaded

@@ -70,9 +70,12 @@ def test_the_users_own_certificates_need_no_key_of_their_authority(clients: Clus
     assert "key does not belong" in refused.errors
     assert not refused.changed
     with clients.deployed(pgha_tls=own):
+        # Pgpool-II reads its certificate when it starts.
+        clients.playbooks.must("rolling_restart")
         for hosts, port in ways:
             assert proxies.ask_once(clients, hosts, port, "SELECT true", sslrootcert=authority)
         reconnect_standbys(clients)
+    clients.playbooks.must("rolling_restart")
     for hosts, port in ways:
         assert proxies.ask_once(clients, hosts, port, "SELECT true")
         with pytest.raises(psycopg2.OperationalError, match="certificate verify failed"):

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -18,6 +19,13 @@ from typing import Any
 
 from ..errors import PghaError
 from ..files import FileSpec, attributes_of, sync
+
+PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
+
+
+def pem_certificates(text: str) -> list[str]:
+    """Return the certificates in a text, each in a form that can be compared."""
+    return ["".join(f"{line.strip()}\n" for line in pem.splitlines()) for pem in PEM_CERTIFICATE.findall(text)]
 
 
 def _general_names(names: Iterable[str]) -> list[Any]:

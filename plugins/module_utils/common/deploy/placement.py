@@ -70,7 +70,7 @@ class Service:
 
     name: str
     files: Sequence[str] = ()
-    on_change: Literal["restarted", "reloaded"] = "restarted"
+    on_change: Literal["restarted", "reloaded", "warned"] = "restarted"
     start: bool = True
     stop: bool = False
     port: int | None = None
@@ -286,6 +286,9 @@ class _Placement:
             unit = replace(unit, outdated=True)
         since = unit.state_changed if service.on_change == systemd.RELOADED else unit.started
         newer = systemd.newer_than(since, service.files) if unit.active else []
+        if newer and service.on_change == "warned":
+            self.outcome["warnings"].append(service.warning)
+            newer = []
         if service.stop:
             # An enabled unit that is not active may be waiting for its automatic restart.
             steps = ["stop", "disable"] if unit.enabled else ["stop"] if unit.active else []

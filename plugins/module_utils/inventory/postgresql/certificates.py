@@ -10,12 +10,12 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ...common.deploy.certificates import PEM_CERTIFICATE
 from ...common.errors import PghaError
 from ...common.text import spellings
 from ..variables import canonical
 
 KEYS = ("certificate", "key", "ca")
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 
 
 def _refused(what: str) -> PghaError:
@@ -98,7 +98,7 @@ def own_certificate(written: Any, read: Callable[[str], str]) -> dict[str, str]:
     _check_key(found["key"], chain[0])
     _check_chain(chain, _certificates("ca", found["ca"]), datetime.datetime.now(datetime.UTC))
     # These two become world-readable, and a combined PEM file also holds the key.
-    public = {key: "\n".join(_CERTIFICATE.findall(found[key])) + "\n" for key in ("certificate", "ca")}
+    public = {key: "\n".join(PEM_CERTIFICATE.findall(found[key])) + "\n" for key in ("certificate", "ca")}
     return found | public
 
 
@@ -133,11 +133,6 @@ def authority(written: Any, read: Callable[[str], str]) -> str:
             next_step="correct the inventory and run this again. No host was changed.",
         ) from None
     return text
-
-
-def pem_certificates(text: str) -> list[str]:
-    """Return the certificates in a text, each in a form that can be compared."""
-    return ["".join(f"{line.strip()}\n" for line in pem.splitlines()) for pem in _CERTIFICATE.findall(text)]
 
 
 def is_key_of(key: str, certificates: str) -> bool:

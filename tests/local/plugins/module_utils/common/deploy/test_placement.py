@@ -119,6 +119,14 @@ def test_place_stops_a_unit_and_loads_nothing_that_is_left_out(systemd: Systemd,
     assert systemd.done() == ["stop a.timer", "disable a.timer"]
 
 
+def test_a_restart_that_is_left_to_the_operator_is_named_until_it_has_happened(systemd: Systemd) -> None:
+    systemd.runs()
+    result = systemd.result(on_change="warned", warning="Restart it.")
+    assert (result["warnings"], systemd.done()) == (["Restart it."], [])
+    systemd.runs(started=time.monotonic())
+    assert not systemd.result(on_change="warned", warning="Restart it.")["warnings"]
+
+
 def test_place_only_warns_about_a_service_that_has_a_warning(systemd: Systemd) -> None:
     systemd.runs(active="failed", start="failed")
     assert run_call(PLACE, {"services": [{"name": "a.socket"}]})["failed"]

@@ -1,0 +1,15 @@
+---
+bugfixes:
+  - >-
+    Adding, changing or removing ``pgha_tls`` no longer blocks the logins through PgBouncer and Pgpool-II. ``deploy`` and ``reload`` make every host trust
+    the new authority before a node presents its certificate.
+  - >-
+    ``deploy``, ``reload``, ``rotate_secrets`` and ``rolling_restart`` stop when a host becomes unreachable. They used to go on with the other groups of hosts,
+    and could end with a status that found no node.
+  - When a former primary cannot rejoin because it has missed a rotation of the passwords, the status advises a deploy instead of a rebuild.
+minor_changes:
+  - "``rolling_restart`` creates the declared extensions that had to wait for their library, such as pg_cron."
+breaking_changes:
+  - >-
+    A deploy no longer restarts Pgpool-II for a new certificate, because that disconnected its clients. It warns instead. After you have renewed ``pgha_tls``,
+    run ``rolling_restart``, which then restarts only Pgpool-II.
