@@ -12,7 +12,7 @@ import sys
 import tempfile
 import textwrap
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -163,6 +163,26 @@ class Playbooks:
         rc = process.wait(timeout=60)
         assert reached or rc == 0, f"{playbook} failed before it was killed:\n{''.join(tail)}"
         return reached
+
+    def disturbed(self, playbook: str, task: str, fault: Callable[[], object]) -> PlaybookResult:
+        """Run a playbook to its end, and cause a fault as soon as it starts the task with this part in its name."""
+        began, lines, struck = time.monotonic(), [], False
+        with subprocess.Popen(
+            ["timeout", str(patient(PLAY_SECONDS)), *self.argv(playbook)],
+            cwd=PROJECT,
+            env=self.environment(),
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        ) as process:
+            for line in process.stdout or ():
+                lines.append(line)
+                if not struck and line.startswith("TASK [") and task in line:
+                    struck = True
+                    fault()
+        assert struck, f"{playbook} has not reached that task:\n{''.join(lines[-60:])}"
+        return PlaybookResult(process.returncode, unfolded("".join(lines)), time.monotonic() - began)
 
     @contextlib.contextmanager
     def running(self, playbook: str, **variables: Any) -> Iterator[None]:

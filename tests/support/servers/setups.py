@@ -258,6 +258,7 @@ _OTHERS = {
     "pacemaker_of_0_1_0": Setup(Example("pacemaker"), commit=releases.FORMAT_1),
     "vote_from_0_1_0": Setup(Example("vote"), commit=releases.FORMAT_1),
     "extensions": Setup(Example("vote", release="trixie", additions=(BACKUPS,))),
+    "twenty_edits": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
 }
 
 
