@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.hooks import parse_proxy
 from ...corosync.render import sections
 from ...postgres.config.conf_file import render_settings
 from ...postgres.config.hba_file import entries, ident_lines, shadowed
@@ -28,7 +29,9 @@ def _hooks(written: Any) -> None:
     if not isinstance(hooks, Mapping) or not all(
         name in VARIABLES["hooks"].keys and isinstance(value, str) for name, value in hooks.items()
     ):
-        raise PghaError("pgha_hooks: must be a mapping with a command, one webhook and mail addresses, each optional")
+        raise PghaError(
+            "pgha_hooks: must be a mapping with a command, one webhook, its webhook_proxy and mail addresses"
+        )
     try:
         shlex.split(hooks.get("command", ""))
     except ValueError as error:
@@ -36,6 +39,11 @@ def _hooks(written: Any) -> None:
     # The message does not quote the URL, which is often a password.
     if hooks.get("webhook") and not re.match(r"https?://[^/\s]+", hooks["webhook"], re.IGNORECASE):
         raise PghaError("pgha_hooks: the webhook must be a URL that starts with http:// or https://")
+    if hooks.get("webhook_proxy"):
+        try:
+            parse_proxy(hooks["webhook_proxy"])
+        except ValueError as error:
+            raise PghaError(f"pgha_hooks: {error}") from None
 
 
 def _quoted_settings(written: Any) -> Iterator[str]:

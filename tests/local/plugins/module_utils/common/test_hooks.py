@@ -8,6 +8,7 @@ import sys
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks import Alerts
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Hooks
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.config_files import check_config_files
 from ansible_collections.pgha.cluster.plugins.module_utils.node import alerts
 from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
@@ -67,3 +68,10 @@ def test_https_is_tunnelled_and_the_login_stays_with_the_proxy(closed_port, tmp_
             inside = request_on(tunnel, "204 No Content")
     assert outside[0].startswith(f"CONNECT {closed_port} ") and LOGIN in outside and "Hush" not in str(outside)
     assert inside[0] == "POST /Hush HTTP/1.1" and LOGIN not in inside
+
+
+@pytest.mark.parametrize("proxy", ["u:Hush@p:3128", "socks5://u:Hush@p", "http://u:Hush/x@p", "http://p/Hush"])
+def test_a_proxy_that_is_no_http_url_is_refused_without_quoting_it(proxy):
+    with pytest.raises(PghaError, match="webhook_proxy must be a URL") as refused:
+        check_config_files([{"pgha_hooks": {"webhook_proxy": proxy}}])
+    assert "Hush" not in refused.value.message
