@@ -7,6 +7,7 @@ bugfixes:
     ``deploy``, ``reload``, ``rotate_secrets`` and ``rolling_restart`` stop when a host becomes unreachable. They used to go on with the other groups of hosts,
     and could end with a status that found no node.
   - When a former primary cannot rejoin because it has missed a rotation of the passwords, the status advises a deploy instead of a rebuild.
+  - On ``vote``, a deploy that restarts ``pgha-agent`` no longer disconnects the clients of the read VIP.
 minor_changes:
   - "``rolling_restart`` creates the declared extensions that had to wait for their library, such as pg_cron."
 breaking_changes:

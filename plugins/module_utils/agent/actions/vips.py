@@ -61,12 +61,18 @@ def _peer_reads(o: Observation) -> bool:
     return (o.streaming and runs) or _peer_has_read_vip(o)
 
 
+def _peer_may_read(o: Observation) -> bool:
+    """A restarted agent reports its standby as starting until the first poll, and leaves the read VIP there."""
+    starting = o.peer_state is not None and o.peer_state.postgres is Postgres.STARTING
+    return starting and o.streaming and o.record.sync_required and holds_write_vip(o)
+
+
 def vips_to_hold(o: Observation) -> frozenset[str]:
     """Return the kinds of VIP that this node must hold."""
     found = set()
     if holds_write_vip(o):
         found.add("write")
-    if _is_reader(o) or (holds_write_vip(o) and not _peer_reads(o)):
+    if _is_reader(o) or (holds_write_vip(o) and not _peer_reads(o) and not _peer_may_read(o)):
         found.add("read")
     return frozenset(found)
 
@@ -82,7 +88,8 @@ def vips_to_keep(o: Observation) -> frozenset[str]:
     handing_over = o.fresh and peer_state is not None and peer_state.role is not Role.PRIMARY
     was_primary = o.record.role is Role.PRIMARY or o.record.yielded
     serves = o.postgres in (Postgres.PRIMARY, Postgres.STANDBY)
-    kept = _stay_as_they_are(o) - ({"read"} if _peer_has_read_vip(o) else set())
+    kept = _stay_as_they_are(o) | ({"read"} if _peer_may_read(o) else set())
+    kept -= {"read"} if _peer_has_read_vip(o) else set()
     return kept | ({"write"} if was_primary and handing_over and not serves else set())
 
 

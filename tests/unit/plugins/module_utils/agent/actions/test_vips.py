@@ -158,6 +158,15 @@ def test_the_read_vip_stays_with_an_admitted_standby_that_is_slow_or_gets_no_wal
     assert vips_to_keep(replace(SLOW_PRIMARY, peer_state=READER)) == {"write"}
 
 
+def test_the_primary_does_not_take_the_read_vip_when_only_the_agent_of_its_standby_restarts() -> None:
+    """Until its first poll, that agent reports PostgreSQL as starting."""
+    synchronous = StateRecord(3, Role.PRIMARY, "b", sync_required=True)
+    o = observed(record=synchronous, streaming=True, peer_state=replace(STANDBY, postgres=Postgres.STARTING))
+    assert (vips_to_hold(o), vips_to_keep(o)) == ({"write"}, {"read"})
+    for really_starting in (replace(o, streaming=False), replace(o, record=replace(synchronous, sync_required=False))):
+        assert vips_to_hold(really_starting) == {"write", "read"}
+
+
 def test_a_vip_that_may_be_kept_is_neither_removed_nor_added() -> None:
     some, runner = addresses("10.0.0.20")
     assert some.set(frozenset(), frozenset({"write"})) == []
