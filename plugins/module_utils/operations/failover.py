@@ -51,9 +51,10 @@ def _cannot_write(cluster: ClusterState, other: NodeState, *, seen_off: bool) ->
     if other.member.fenced_before_promotion:
         message = f"{name} is unreachable; no node is promoted until its fence device confirms that it is off."
         # It may have been repaired since, and only a request makes a node that has rebooted try again.
-        if name in cluster.manager.fencing_failed and (confirm := cluster.advice.confirm_off_without_device):
+        tried = name in (*cluster.manager.fencing_failed, *cluster.manager.fencing_pending)
+        if tried and (confirm := cluster.advice.confirm_off_without_device):
             message += (
-                f" Its last attempt has failed. If it cannot be repaired, verify yourself that {name} is off, and then "
+                f" If that device cannot be repaired, verify yourself that {name} is off, and then "
                 f"{confirm.format(name=name)}."
             )
         return safe("to_be_proven", message)

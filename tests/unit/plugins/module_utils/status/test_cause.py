@@ -53,8 +53,9 @@ def test_a_standby_that_may_lack_commits_is_not_offered_the_command():
     assert "--peer-is-off" not in str(status([gone("n1"), survivor(eligible=False)], agents.EXPECTED)["next"])
 
 
-def test_the_plan_of_a_failover_names_the_way_past_a_failed_fence_device():
-    plan = plan_failover(observe([gone("n1"), survivor()], agents.EXPECTED), "n2", "")
+@pytest.mark.parametrize("fenced", ["failed", "under way"])
+def test_the_plan_of_a_failover_names_the_way_past_a_failed_fence_device(fenced):
+    plan = plan_failover(observe([gone("n1"), survivor(fenced=fenced)], agents.EXPECTED), "n2", "")
     assert "pgha failover --peer-is-off" in plan["lines"][0]
 
 
