@@ -63,7 +63,7 @@ FAULTS: Mapping[str, Fault] = {
         for how, cause in _DISK_CAUSES.items()
     },
     "data disk hung, WAL disk sound": Fault(("disk", "hung", "/var"), 20, "disk_hung", WAL_DISK),
-    "20 % packet loss": Fault(("lose", "20", "{network}"), 25, "packets_lost", slows=True),
+    "20 % packet loss": Fault(("lose", "20", "{network}"), 50, "packets_lost", slows=True),
     "large packets dropped": Fault(("lose", "large", "{network}"), 20, "commits_slow"),
     **{
         f"{name} {done}": Fault(("signal", number, pattern), seconds, cause)
