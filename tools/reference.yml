@@ -34,6 +34,7 @@ files:
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
   /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
   /etc/pgha/control.json: the key of `pgha-control` and the logins of PgBouncer's consoles, readable only by root
+  /etc/pgha/probe.json: the password with which the primary logs in through the proxies, readable only by root
   /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
   /etc/pgha/backup: the configuration and certificate of `pgha-backup` and of pgBackRest's TLS server
   /etc/pgbackrest/conf.d: pgBackRest's configuration, with the repository's credentials
@@ -53,6 +54,7 @@ files:
   /etc/pgha-haproxy: the configuration of `pgha-haproxy.service`
   /etc/pgha-pgbouncer: the configuration, password and certificate of `pgha-pgbouncer.service`
   /etc/pgha-pgpool: the configuration, passwords and certificate of `pgha-pgpool.service`
+  /etc/pgha-vip-check.json: the settings of `pgha-vip-check.service`, with the probe's password
   /etc/pgha-rules.nft: loads the nftables rules from `/etc/pgha-rules.d`, one file per cluster
   /etc/corosync/authkey: the Corosync key
   /etc/drbd.d/<resource>.res: the DRBD resource, `pgha` by default

@@ -11,7 +11,7 @@
   tasks:
     - name: Stop if none are declared, or there is no primary to apply them on
       ansible.builtin.meta: end_play
-      when: (not pgha_config.databases and not pgha_config.users) or __pgha_follows or __pgha_not_needed | default(false)
+      when: not (pgha_config.databases or pgha_config.users or pgha_config.proxies.hosts) or __pgha_follows or __pgha_not_needed | default(false)
 
     - name: Skip a node that a promotion has not reached
       ansible.builtin.meta: end_host

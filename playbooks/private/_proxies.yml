@@ -29,6 +29,8 @@
         tasks_from: vip
       vars:
         common_proxy_layout: "{{ pgha_config.proxies }}"
+        common_proxy_probe_password: "{{ pgha_secrets.probe_password }}"
+        common_proxy_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
       when: pgha_config.local_proxies | length > 0 and pgha_config.proxies.mover == 'keepalived'
 
     - name: Remove the proxies' VIP

@@ -10,3 +10,14 @@
     pgbouncer_postgresql_version: "{{ postgresql_version }}"
     pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
   when: pgha_config.proxies.pgbouncer | length > 0
+
+- name: Let the cluster check its proxies by a login
+  pgha.cluster._node:
+    call: proxy.logins.set_up
+    with:
+      instance:
+        port: "{{ postgresql_port }}"
+      databases: "{{ pgha_config.databases | selectattr('state', 'eq', 'present') | map(attribute='name') }}"
+      password: "{{ pgha_secrets.probe_password }}"
+  become: true
+  when: pgha_config.proxies.hosts | length > 0 and not pgha_config.proxies.pgbouncer

@@ -28,6 +28,10 @@
     pgbouncer_hba: "{{ pgha_config.proxy_access.pooler_lines }}"
     pgbouncer_admin_sources: "{{ pgha_topology.database_addresses }}"
     pgbouncer_password: "{{ pgha_secrets.proxy_password }}"
+    pgbouncer_probe_password: "{{ pgha_secrets.probe_password }}"
+    pgbouncer_probe_sources: "{{ pgha_config.proxies.probe_sources }}"
+    # The other side has to create the function there, and may run an earlier release.
+    pgbouncer_central_lookup: "{{ not pgha_config.peer and not pgha_config.move }}"
     pgbouncer_settings: "{{ pgha_config.proxies.pgbouncer.settings }}"
     pgbouncer_in_move: "{{ pgha_config.move | length > 0 }}"
     pgbouncer_tls_trusted: "{{ pgha_secrets.tls_ca_certificate ~ pgha_config.authorities }}"
@@ -42,6 +46,8 @@
     pgpool_read_port: "{{ pgha_config.proxies.haproxy.read_port }}"
     pgpool_passwords: >-
       {{ pgha_config.users | selectattr('state', 'eq', 'present') | selectattr('password', 'defined') | items2dict(key_name='name', value_name='password') }}
+    pgpool_probe_password: "{{ pgha_secrets.probe_password }}"
+    pgpool_probe_sources: "{{ pgha_config.proxies.probe_sources }}"
     pgpool_key: "{{ pgha_secrets.pgpool_key }}"
     pgpool_sources: "{{ pgha_config.client_networks }}"
     pgpool_hba: "{{ pgha_config.proxy_access.pooler_lines }}"

@@ -65,6 +65,8 @@ def test_variables_in_the_manual_exist() -> None:
         "database",
         "vote",
         "proxy",
+        "probe",
+        "probe_lookup",
         "secrets",
         "replication",
         "rewind",

@@ -131,7 +131,9 @@ class Code(enum.Enum):
 
     CERTIFICATE_EXPIRING = (Topic.ACCESS, _WARNING, "A certificate expires within 30 days.")
     CERTIFICATE_EXPIRED = (Topic.ACCESS, _PROBLEM, "A certificate has expired.")
-    PROXY_DOWN = (Topic.ACCESS, _PROBLEM, "A port of a proxy does not answer the primary.")
+    PROXY_DOWN = (Topic.ACCESS, _PROBLEM, "A login and a query from the primary fail through a port of a proxy.")
+    CLIENTS_NOT_SERVED = (Topic.ACCESS, _PROBLEM, "They fail through a VIP, or through every host that clients try.")
+    PORT_FULL = (Topic.ACCESS, _WARNING, "Clients have taken every connection of a proxy or of PostgreSQL.")
     SOURCE_NOT_STREAMING = (Topic.SITE, _PROBLEM, "A node of a standby cluster gets no WAL from its source.")
     STANDBY_CLUSTER_LAGGING = (Topic.SITE, _PROBLEM, "A standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = (Topic.SITE, _WARNING, "No node of the standby cluster streams from this primary.")

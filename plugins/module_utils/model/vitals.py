@@ -28,6 +28,7 @@ AILMENTS = (
     Code.COMMITS_SLOW,
     Code.PACKETS_LOST,
 )
+NO_ANSWER = "no answer"
 EXPIRY_SECONDS = 30 * 86400
 REPLAY_SECONDS = 300
 XID_LIMIT, XID_WARNING, XID_CRITICAL = 2**31, 2**30, 40_000_000
@@ -53,7 +54,8 @@ class Vitals:
 
     :ivar certificates: the seconds until each expires, by its file or the proxy that presents it.
     :ivar space: the ``bytes`` and ``free_bytes`` of the file systems of ``data``, of ``wal`` and of each tablespace.
-    :ivar proxies: on a primary, whether each port of a proxy answers.
+    :ivar proxies: on a primary, whether each port of a proxy serves a client.
+    :ivar port_failures: the ``name`` of each port that does not, the ``error``, and the ``code`` of its finding.
     :ivar replay_seconds: on a primary, how far the replay of each standby is behind.
     :ivar checksum_failures: those that PostgreSQL has counted since the last verification without damage.
     :ivar damage: what the last verification has found.
@@ -76,6 +78,7 @@ class Vitals:
     certificates: dict[str, int] = field(default_factory=dict)
     space: dict[str, dict[str, int]] = field(default_factory=dict)
     proxies: dict[str, bool] = field(default_factory=dict)
+    port_failures: list[dict[str, str]] = field(default_factory=list)
     replay_paused: bool = False
     replay_seconds: dict[str, float] = field(default_factory=dict)
     checksum_failures: int = 0
@@ -137,6 +140,21 @@ class Vitals:
             else:
                 yield Finding(Code.TRANSACTION_IDS_EXHAUSTED, text + held)
 
+    def failed_ports(self, code: Code) -> list[str]:
+        """Return the names of the ports that have this finding."""
+        return [one["name"] for one in self.port_failures if one["code"] == code.code]
+
+    def _ports(self) -> Iterator[Finding]:
+        errors = {one["name"]: one["error"] for one in self.port_failures}
+        down = [name for name, serves in self.proxies.items() if not serves]
+        for code, text, names in (
+            (Code.CLIENTS_NOT_SERVED, "clients are not served by", self.failed_ports(Code.CLIENTS_NOT_SERVED)),
+            (Code.PROXY_DOWN, "a login and a query fail through", down),
+            (Code.PORT_FULL, "no connection is free through", self.failed_ports(Code.PORT_FULL)),
+        ):
+            if names:
+                yield Finding(code, f"{text} {', '.join(f'{one} ({errors.get(one, NO_ANSWER)})' for one in names)}")
+
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""
         yield from (Finding(code, self.ailments[code.code]) for code in AILMENTS if code.code in self.ailments)
@@ -156,8 +174,7 @@ class Vitals:
                 yield Finding(Code.CERTIFICATE_EXPIRED, f"the certificate {where} has expired")
             elif seconds < EXPIRY_SECONDS:
                 yield Finding(Code.CERTIFICATE_EXPIRING, f"the certificate {where} expires in {age(seconds)}")
-        if down := [name for name, answers in self.proxies.items() if not answers]:
-            yield Finding(Code.PROXY_DOWN, f"no answer from {', '.join(down)}")
+        yield from self._ports()
         if self.replay_paused:
             yield Finding(Code.REPLAY_LAGGING, f"WAL replay is paused on {node}, so its reads are stale")
         for standby, behind in self.replay_seconds.items():

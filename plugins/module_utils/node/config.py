@@ -39,6 +39,8 @@ class NodeConfig:
     :ivar failover_slots: the standbys synchronise logical failover slots.
     :ivar peers: the address at which the standbys reach each node.
     :ivar proxies: the ``name``, ``host`` and ``port`` of each proxy, and whether it has its own certificate (``tls``).
+        Also its ``program``, whether clients connect there (``entry``), and whether it takes ``writes``.
+    :ivar vips: the same for the nodes' VIPs, if there are proxies.
     :ivar packages: those of ``pgha_packages``.
     """
 
@@ -61,6 +63,7 @@ class NodeConfig:
     patroni: bool = False
     peers: dict[str, str] = field(default_factory=dict)
     proxies: list[dict[str, Any]] = field(default_factory=list)
+    vips: list[dict[str, Any]] = field(default_factory=list)
     packages: list[str] = field(default_factory=list)
 
     @property

@@ -49,7 +49,9 @@ ON_NODES = (
     "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
     "pgha-disk-watch", "prometheus-hacluster-exporter", "pgha-control.socket",
 )  # fmt: skip
-PROXIES = ("pgha-pgpool", "pgha-pgbouncer-expiry", "pgha-pgbouncer", "pgha-haproxy")
+PROXIES = (
+    "pgha-vip-check", "pgha-pgpool", "pgha-pgpool-keepalive", "pgha-pgbouncer-expiry", "pgha-pgbouncer", "pgha-haproxy",
+)  # fmt: skip
 MANAGER_STATE = (
     "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
     "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",
@@ -58,6 +60,7 @@ MANAGER_STATE = (
 NODE_SECRETS = (
     "etc/pgha/fencing", "etc/pgha/fence.json", "etc/pgha/control.json", "etc/pgha/hooks.json", "etc/pgha/site",
     "etc/pgha/agent.json", "etc/pgha/agent/*.key*", "etc/pgha/patroni/*.key*", "var/lib/pgha/patroni/pgpass",
+    "etc/pgha/probe.json",
 )  # fmt: skip
 """Patterns below the root directory. The draft of a new key ends with ``.key.new``."""
 EXPORTER_PASSWORD = "etc/pgha/postgres-exporter.password"
@@ -204,7 +207,12 @@ class Removal:
                 patterns += [f"etc/pgbackrest/conf.d/pgha-{stanza}.conf", f"etc/pgha/backup/{stanza}.key*"]
         if (self.root / f"etc/pgha-proxy.{self.cluster}").exists():
             # The marker last, so that an interrupted run is completed.
-            patterns += ["etc/pgha-pgbouncer", "etc/pgha-pgpool", f"etc/pgha-proxy.{self.cluster}"]
+            patterns += [
+                "etc/pgha-pgbouncer",
+                "etc/pgha-pgpool",
+                "etc/pgha-vip-check.json",
+                f"etc/pgha-proxy.{self.cluster}",
+            ]
         if duties.node:
             patterns += NODE_SECRETS
             self._strip(self.root / duties.password_file.lstrip("/"), _without_our_block)

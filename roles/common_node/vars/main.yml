@@ -44,6 +44,7 @@ __common_node_config:
   monitors: "{{ pgha_config.metrics_sources }}"
   peers: "{{ pgha_topology.peers }}"
   proxies: "{{ pgha_config.proxies.ports | default([]) }}"
+  vips: "{{ pgha_config.proxies.vip_ports | default([]) }}"
   packages: "{{ __postgresql_extra_packages | default([]) if pgha_config.packages else [] }}"
   hook_user: "{{ __common_node_hook_user }}"
   failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
@@ -55,6 +56,11 @@ __common_node_files:
   # The URL of a webhook is often its password.
   - {path: /etc/pgha/hooks.json, mode: "0600", content: "{{ pgha_config.hooks | to_nice_json }}\n", secret: true}
   - {path: /etc/pgha/control.json, mode: "0600", content: "{{ lookup('ansible.builtin.template', 'control.json.j2') }}", secret: true}
+  - path: /etc/pgha/probe.json
+    mode: "0600"
+    content: "{{ {'password': pgha_secrets.probe_password} | to_json }}\n"
+    secret: true
+    only_if: "{{ pgha_config.proxies.ports | default([]) | length > 0 }}"
   - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
   - path: /usr/local/lib/pgha/alert-agent
     mode: "0755"

@@ -15,3 +15,12 @@ argument_specs:
         type: int
         default: 61
         description: The VRRP router ID of the proxies' VIP. It must be unique in the network.
+      common_proxy_probe_password:
+        type: str
+        default: ""
+        no_log: true
+        description: The password with which a host checks the ports.
+      common_proxy_failure_tolerance_seconds:
+        type: float
+        default: 5
+        description: A proxy that stalls for less keeps the VIP.

@@ -10,9 +10,11 @@
       line: .*/usr/local/sbin/pgha-proxies-listen
   register: __common_proxy_instance
 
-- name: Stop and disable keepalived
-  ansible.builtin.systemd_service:
-    name: keepalived.service
-    state: stopped
-    enabled: false
+- name: Stop and disable keepalived and its check
+  pgha.cluster.place:
+    files:
+      - {path: "{{ __common_proxy_check_file }}", state: absent}
+    services:
+      - {name: keepalived.service, stop: true}
+      - {name: "{{ __common_proxy_check_unit | basename }}", stop: true}
   when: __common_proxy_instance.paths | length > 0

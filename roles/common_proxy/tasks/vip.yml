@@ -1,10 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Moves `common_proxy_layout.vip` between the proxy hosts. One on which a proxy has stopped gives it up.
+# Moves `common_proxy_layout.vip` between the proxy hosts. One that serves clients worse than another gives it up.
 - name: Install keepalived's check of the proxies
   pgha.cluster.place:
+    programs: {/usr/local/sbin/pgha-vip-check: proxy.vip_check}
     files:
       - {path: /usr/local/sbin/pgha-proxies-listen, mode: "0755", content: "{{ lookup('ansible.builtin.template', 'pgha-proxies-listen.j2') }}"}
+      - {path: "{{ __common_proxy_check_file }}", owner: pgha-proxy, mode: "0600", content: "{{ __common_proxy_check | to_nice_json }}\n", secret: true}
+      - {path: "{{ __common_proxy_check_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'proxy.service.j2') }}"}
+    services:
+      - name: "{{ __common_proxy_check_unit | basename }}"
+        files: ["{{ __common_proxy_check_unit }}", "{{ __common_proxy_check_file }}", /usr/lib/pgha/current]
+  vars:
+    __common_proxy_service: "{{ __common_proxy_check_service }}"
 
 - name: Set up keepalived
   ansible.builtin.include_role:

@@ -5,3 +5,19 @@ __common_proxy_ports: >-
   common_proxy_layout.pgpool.port | default(0)] | select }}
 # No other proxy of this cluster has been installed on this host in this run.
 __common_proxy_first: "{{ __common_proxy_cluster | default('') != __common_proxy.cluster }}"
+__common_proxy_check_file: /etc/pgha-vip-check.json
+__common_proxy_check_unit: /etc/systemd/system/pgha-vip-check.service
+__common_proxy_check:
+  vip: "{{ common_proxy_layout.vip }}"
+  peers: "{{ common_proxy_layout.hosts.values() | reject('eq', common_proxy_layout.hosts[inventory_hostname]) }}"
+  ports: "{{ common_proxy_layout.ports | selectattr('entry') }}"
+  tolerance: "{{ common_proxy_failure_tolerance_seconds | float }}"
+  password: "{{ common_proxy_probe_password }}"
+__common_proxy_check_service:
+  description: Decide whether this host may hold the proxies' VIP
+  lines:
+    - "ExecStart=/usr/local/sbin/pgha-vip-check {{ __common_proxy_check_file }}"
+    # systemd removes the verdict with the service, so keepalived never reads an old one.
+    - RuntimeDirectory=pgha-vip-check
+    - WatchdogSec=60
+    - WatchdogSignal=SIGKILL

@@ -207,12 +207,20 @@ groups:
           summary: "A certificate that {{ $labels.node }} of {{ $labels.cluster }} checks expires within 30 days."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
 
-      - alert: PghaProxyDown
-        expr: pgha_proxies_down > 0
+      - alert: PghaClientsNotServed
+        expr: pgha_client_ports_down > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A proxy of {{ $labels.cluster }} does not answer."
+          summary: "Clients of {{ $labels.cluster }} cannot log in and run a query through a VIP or a proxy."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaProxyDown
+        expr: pgha_proxies_down > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A login and a query fail through a proxy of {{ $labels.cluster }}."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
 
       - alert: PghaEtcdMemberDown

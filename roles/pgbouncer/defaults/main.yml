@@ -8,6 +8,9 @@ pgbouncer_sources: []
 pgbouncer_admin_sources: []
 pgbouncer_user: pgha_proxy
 pgbouncer_password: ""
+pgbouncer_probe_password: ""
+pgbouncer_probe_sources: []
+pgbouncer_central_lookup: true
 pgbouncer_settings: {}
 pgbouncer_in_move: false
 pgbouncer_postgresql_port: 5432

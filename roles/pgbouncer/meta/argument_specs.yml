@@ -47,6 +47,20 @@ argument_specs:
         default: ""
         no_log: true
         description: The password of that role; letters and digits.
+      pgbouncer_probe_password:
+        type: str
+        default: ""
+        no_log: true
+        description: The password with which the cluster checks the port; letters and digits.
+      pgbouncer_probe_sources:
+        type: list
+        elements: str
+        default: []
+        description: The addresses from which it does that.
+      pgbouncer_central_lookup:
+        type: bool
+        default: true
+        description: Run C(auth_query) in the database C(postgres), if the version can.
       pgbouncer_settings:
         type: dict
         default: {}

@@ -36,7 +36,9 @@
           - path: "{{ __pgbouncer_directory }}/userlist.txt"
             owner: pgha-proxy
             mode: "0600"
-            content: "\"{{ pgbouncer_user }}\" \"{{ pgbouncer_password }}\"\n"
+            content: |
+              "{{ pgbouncer_user }}" "{{ pgbouncer_password }}"
+              {% if pgbouncer_probe_password %}"pgha_probe" "{{ pgbouncer_probe_password }}"{% endif %}
             secret: true
           - path: "{{ __pgbouncer_directory }}/server"
             state: certificate

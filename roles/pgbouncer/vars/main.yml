@@ -21,22 +21,9 @@ __pgbouncer_expiry_service:
 __pgbouncer_pooling: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__pgbouncer_found.proxies', 'defined')
   | map(attribute='__pgbouncer_found.proxies.pgbouncer') | pgha.cluster.pooling(pgbouncer_settings) }}
-# pg_dump leaves this schema out, so the owner of a database can restore its own dump.
-__pgbouncer_function: information_schema.pgha_verifier
-__pgbouncer_look: >-
-  SELECT EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure('{{ __pgbouncer_function }}(text)') AND prosrc = %(source)s
-  AND proowner = 'postgres'::regrole AND NOT has_function_privilege('public', oid, 'EXECUTE')
-  AND has_function_privilege(%(user)s, oid, 'EXECUTE') AND has_database_privilege(%(user)s, current_database(), 'CONNECT')) AS current,
-  to_regprocedure('pgha_proxy.verifier(text)') IS NOT NULL AS former
-__pgbouncer_create: >-
-  DROP FUNCTION IF EXISTS {{ __pgbouncer_function }}(text);
-  CREATE FUNCTION {{ __pgbouncer_function }}(text) RETURNS TABLE (usename text, passwd text)
-  LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %(source)s;
-  REVOKE ALL ON FUNCTION {{ __pgbouncer_function }}(text) FROM PUBLIC;
-  DO $$BEGIN IF NOT has_database_privilege('{{ pgbouncer_user }}', current_database(), 'CONNECT') THEN
-  EXECUTE 'GRANT CONNECT ON DATABASE ' || quote_ident(current_database()) || ' TO {{ pgbouncer_user }}'; END IF; END$$;
-  GRANT USAGE ON SCHEMA information_schema TO {{ pgbouncer_user }};
-  GRANT EXECUTE ON FUNCTION {{ __pgbouncer_function }}(text) TO {{ pgbouncer_user }}
+# Before 1.20, auth_query can only run in the database that the client asks for.
+__pgbouncer_lookup: >-
+  {{ {'auth_dbname': 'postgres'} if pgbouncer_central_lookup and __pgbouncer_found.proxies.pgbouncer.version >= [1, 20] else {} }}
 __pgbouncer_defaults:
   max_client_conn: 2000
   # JDBC sends it.
@@ -57,7 +44,7 @@ __pgbouncer_own:
   auth_type: hba
   auth_hba_file: "{{ __pgbouncer_directory }}/hba.conf"
   auth_file: "{{ __pgbouncer_directory }}/userlist.txt"
-  auth_query: SELECT * FROM {{ __pgbouncer_function }}($1)
+  auth_query: SELECT * FROM information_schema.pgha_verifier($1)
   client_tls_sslmode: require
   client_tls_cert_file: "{{ __pgbouncer_directory }}/server.crt"
   client_tls_key_file: "{{ __pgbouncer_directory }}/server.key"

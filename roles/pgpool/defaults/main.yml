@@ -7,6 +7,8 @@ pgpool_read_port: 5001
 pgpool_passwords: {}
 pgpool_key: ""
 pgpool_sources: []
+pgpool_probe_password: ""
+pgpool_probe_sources: []
 pgpool_settings: {}
 pgpool_tls_trusted: ""
 pgpool_tls_ca_certificate: ""

@@ -38,6 +38,16 @@ argument_specs:
         elements: str
         default: []
         description: The addresses and networks of the clients.
+      pgpool_probe_password:
+        type: str
+        default: ""
+        no_log: true
+        description: The password with which the cluster checks the port; letters and digits.
+      pgpool_probe_sources:
+        type: list
+        elements: str
+        default: []
+        description: The addresses from which it does that.
       pgpool_settings:
         type: dict
         default: {}

@@ -34,7 +34,7 @@
           - path: "{{ __pgpool_directory }}/pool_passwd"
             owner: pgha-proxy
             mode: "0600"
-            content: "{{ pgpool_passwords | pgha.cluster.pool_passwd(pgpool_key) }}"
+            content: "{{ __pgpool_passwords | pgha.cluster.pool_passwd(pgpool_key) }}"
             secret: true
           - path: "{{ __pgpool_directory }}/server"
             state: certificate
@@ -56,6 +56,12 @@
           - path: "{{ __pgpool_unit }}"
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
+          - path: "{{ __pgpool_directory }}/keepalive.conf"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.file', 'keepalive.conf', rstrip=false) }}"
+          - {path: "{{ __pgpool_keepalive_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'keepalive.service.j2') }}"}
+        services:
+          - {name: "{{ __pgpool_keepalive_unit | basename }}", files: ["{{ __pgpool_keepalive_unit }}", "{{ __pgpool_directory }}/keepalive.conf"]}
       vars:
         __common_proxy_service: "{{ __pgpool_service }}"
 

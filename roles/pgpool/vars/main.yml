@@ -3,6 +3,8 @@
 __pgpool_directory: /etc/pgha-pgpool
 __pgpool_run_directory: /run/pgha-pgpool
 __pgpool_unit: /etc/systemd/system/pgha-pgpool.service
+__pgpool_keepalive_unit: /etc/systemd/system/pgha-pgpool-keepalive.service
+__pgpool_passwords: "{{ pgpool_passwords | combine({'pgha_probe': pgpool_probe_password} if pgpool_probe_password else {}) }}"
 # In the foreground, and without the node states of its last run.
 __pgpool_command: >-
   /usr/sbin/pgpool -n -D -F {{ __pgpool_directory }}/pcp.conf -a {{ __pgpool_directory }}/pool_hba.conf -k {{ __pgpool_directory }}/key

@@ -34,6 +34,7 @@ postgresql_tls_renew: false
 postgresql_tls_own: {}
 postgresql_tls_trusted: ""
 postgresql_pooler_user: ""
+postgresql_probe_addresses: []
 postgresql_sizing: {}
 postgresql_locale: C.UTF-8
 # distribution, or pgdg: the packages of the PostgreSQL project.

@@ -182,6 +182,11 @@ argument_specs:
         type: str
         default: ""
         description: The certificates of further trusted authorities, in PEM format.
+      postgresql_probe_addresses:
+        type: list
+        elements: str
+        default: []
+        description: The addresses from which the cluster checks its proxies by a login, and PgBouncer looks up passwords.
       postgresql_pooler_user:
         type: str
         default: ""

@@ -27,6 +27,7 @@
       drbd_secret: "{{ (('drbd ' ~ __secrets_known.corosync_key) | hash('sha256'))[:48] }}"
       # From a password that grants more, and that is rotated.
       proxy_password: "{{ ('proxy ' ~ __secrets_known.rewind_password) | hash('sha256') }}"
+      probe_password: "{{ ('probe ' ~ __secrets_known.rewind_password) | hash('sha256') }}"
       # Never rotated: the backups could not be read any more.
       backup_key: "{{ ('backup ' ~ __secrets_known.corosync_key) | hash('sha256') }}"
       second_backup_key: "{{ ('second backup ' ~ __secrets_known.corosync_key) | hash('sha256') }}"

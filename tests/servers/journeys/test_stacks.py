@@ -6,6 +6,7 @@
 The steps between them are for the features that a set-up has, and for the faults that its cluster manager must survive.
 """
 
+import contextlib
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -14,9 +15,9 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import listens
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import EXPORTER_PORTS
-from ansible_collections.pgha.cluster.tests.support.clients import drivers
+from ansible_collections.pgha.cluster.tests.support.clients import drivers, proxies
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.failures import faults, sickness
+from ansible_collections.pgha.cluster.tests.support.failures import faults, proxy_faults, sickness
 from ansible_collections.pgha.cluster.tests.support.operations import (
     etcd_steps,
     slow_steps,
@@ -98,6 +99,42 @@ def test_only_the_cluster_and_its_monitors_get_metrics(cluster):
         assert not listens(node.address, port)
     assert health.request(node, "/metrics", network="management")[0] == 200
     assert (health.code(node, "/primary"), health.code(node, "/metrics")) == (200, 403)
+
+
+@on("keepalived")
+def test_a_hanging_proxy_gives_up_the_vip(cluster):
+    proxy_faults.must_move_the_vip(cluster, "HAProxy hangs")
+
+
+@on(long=["keepalived"])
+@pytest.mark.parametrize("fault", ["PgBouncer hangs", "route to the primary cut", "PgBouncer stopped"])
+def test_a_failed_proxy_gives_up_the_vip(cluster, fault):
+    proxy_faults.must_move_the_vip(cluster, fault)
+
+
+@on(long=["keepalived"])
+def test_what_both_proxies_share_moves_nothing(cluster):
+    holder, primary = proxies.active(cluster), cluster.primary()
+    with proxy_faults.vip_kept(cluster), contextlib.ExitStack() as broken:
+        for host in (cluster.lab["proxy1"], cluster.lab["proxy2"]):
+            broken.enter_context(faults.partitioned(host, *cluster.servers(), also=[cluster.write, cluster.read]))
+        since = time.time()
+        logged = f"journalctl -u pgha-vip-check --since @{since:.0f} --grep 'no other host does better'"
+        wait_until(lambda: holder.ssh(logged).rc == 0, 60, "the holder has compared itself with the other host")
+        # By then it would have left the VIP.
+        wait_until(lambda: "clients_not_served" in health.kinds(primary, since), 120, "the primary raises the alert")
+        broken.close()
+        proxy_faults.wait_sound(cluster)
+
+
+@on(long=["keepalived"])
+def test_a_proxy_host_that_is_shut_down_raises_no_critical_alert(cluster):
+    primary, since = cluster.primary(), time.time()
+    with faults.shut_down(proxies.active(cluster)):
+        wait_until(lambda: "proxy_down" in health.kinds(primary, since), 90, "the primary reports the host")
+        assert "\npgha_client_ports_down 0" in health.metrics(primary)
+    proxy_faults.wait_sound(cluster)
+    assert not [event for event in health.events(primary, since) if event["severity"] == "critical"]
 
 
 @on(long=["keepalived"])

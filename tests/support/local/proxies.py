@@ -30,7 +30,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import listens
 from ansible_collections.pgha.cluster.plugins.module_utils.node.health import HealthServer
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import ManagerView, ServiceView, Snapshot
-from ansible_collections.pgha.cluster.plugins.module_utils.proxy import installed
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy import installed, logins
 from ansible_collections.pgha.cluster.plugins.module_utils.proxy.pgpool import pool_passwd
 
 from ..operations.playbooks import PROJECT, Playbooks
@@ -55,7 +55,6 @@ TEMPLATES = {
     "pgha-pgpool/pgpool.conf": "pgpool/templates/pgpool.conf.j2",
     "pgha-pgpool/pool_hba.conf": "pgpool/templates/pool_hba.conf.j2",
     "primary/pg_hba.conf": "postgresql/templates/pg_hba.conf.j2",
-    "verifier.sql": "pgbouncer/templates/verifier.sql.j2",
 }
 INVENTORY = {
     "pgha_stack": "vote",
@@ -157,8 +156,8 @@ class LocalProxies:
         templates = ", ".join(f"'{roles / path}'" for path in TEMPLATES.values())
         derived = {
             "texts": f"query('ansible.builtin.template', {templates})",
-            "create": "__pgbouncer_create",
-            "look": "__pgbouncer_look",
+            "layout": "pgha_config.proxies",
+            "databases": "pgbouncer_databases",
             "warning": "__pgbouncer_pooling.warning",
             "bypasses": "pgha_config.proxy_access.bypasses",
             "strings": "connection.lines",
@@ -184,8 +183,13 @@ class LocalProxies:
         hba = self.server.data / "pg_hba.conf"
         hba.write_text("local all all trust\n" + hba.read_text())
         self.server.sql("SELECT pg_reload_conf()")
-        with psycopg.connect(**self.server.login, dbname="shop", cursor_factory=psycopg.ClientCursor) as connection:
-            connection.execute(result["create"], {"source": (place / "verifier.sql").read_text()})
+        logins.set_up(
+            instance=self.server.instance,
+            databases=result["databases"],
+            password=PASSWORD,
+            pooler=logins.Pooler("pgha_proxy", PASSWORD),
+            check_mode=False,
+        )
         return dict(result)
 
     def start(self, *names: str) -> None:
@@ -262,8 +266,8 @@ def _write_files(place: Path) -> None:
         "pcp.conf": "",
         "key": "key\n",
     }
-    files["userlist.txt"] = f'"pgha_proxy" "{PASSWORD}"\n'
-    files["pool_passwd"] = pool_passwd({"app": PASSWORD, "report": PASSWORD}, "key")
+    files["userlist.txt"] = f'"pgha_proxy" "{PASSWORD}"\n"pgha_probe" "{PASSWORD}"\n'
+    files["pool_passwd"] = pool_passwd(dict.fromkeys(("app", "report", "pgha_probe"), PASSWORD), "key")
     files["old-worker.lua"] = (PROJECT / "roles/haproxy/files/old-worker.lua").read_text()
     for directory in (place / f"pgha-{name}" for name in PORTS):
         directory.mkdir()

@@ -23,7 +23,9 @@ from .application_readers import COMPLETE, PUBLIC, TYPES
 NAME = re.compile(r"\w[\w.@-]*")
 NAME_RULE = "up to 63 bytes of letters, digits and _ - . @"
 OWN_DATABASES = re.compile(r"postgres|template[01]|pgbouncer|pgha(_drill|_agent)?")
-OWN_ROLES = re.compile(r"postgres|none|pgbouncer|pg_.*|pgha[_-](replication|rewind|monitor|proxy|agent|drill)")
+OWN_ROLES = re.compile(
+    r"postgres|none|pgbouncer|pg_.*|pgha[_-](replication|rewind|monitor|proxy|probe(_lookup)?|agent|drill)"
+)
 OWN_SCHEMAS = re.compile(r"pg_.*|information_schema|pgha_(proxy|move)")
 _ATTRIBUTES = ("SUPERUSER", "CREATEROLE", "CREATEDB", "INHERIT", "LOGIN", "REPLICATION", "BYPASSRLS")
 ATTRIBUTES = (*_ATTRIBUTES, *(f"NO{one}" for one in _ATTRIBUTES))

@@ -34,12 +34,20 @@ def enabled(values: Mapping[str, Any]) -> dict[str, Any]:
     return found
 
 
-def _ports(proxies: Mapping[str, Any], hosts: Mapping[str, str]) -> Iterator[dict[str, Any]]:
-    """Yield what the primary checks."""
-    for host, address in hosts.items():
+def _ports(proxies: Mapping[str, Any], hosts: Mapping[str, str], vip: str | None) -> Iterator[dict[str, Any]]:
+    """Yield what the primary checks. See ``NodeConfig.proxies``."""
+    for host, address in {**hosts, **({"the VIP": vip} if vip else {})}.items():
         for name, settings in proxies.items():
-            for port in (settings[key] for key in sorted(settings) if key.endswith("port")):
-                yield {"name": f"{name} on {host} port {port}", "host": address, "port": port, "tls": name != "haproxy"}
+            for key in (key for key in sorted(settings) if key.endswith("port")):
+                place = {"name": f"{name} on {host} port {settings[key]}", "host": address, "port": settings[key]}
+                use = {"entry": not vip or address == vip, "writes": key != "read_port"}
+                yield {**place, "tls": name != "haproxy", "program": name, **use}
+
+
+def _vips(vips: Mapping[str, str], port: int) -> Iterator[dict[str, Any]]:
+    for kind in (kind for kind in ("write", "read") if kind in vips):
+        place = {"name": f"the {kind} VIP port {port}", "host": vips[kind], "port": port}
+        yield {**place, "tls": False, "program": "", "entry": True, "writes": kind == "write"}
 
 
 def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) -> dict[str, Any]:
@@ -52,13 +60,19 @@ def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) ->
     public = {host["name"]: host["address"] for host in topology["hosts"]}
     hosts = (topology["proxies"] or topology["database"]) if proxies else []
     addresses = [address for name in hosts for address in topology["addresses"][name]] + ([vip] if vip else [])
+    nodes = [address for name in topology["database"] for address in topology["addresses"][name]]
     write = values["virtual_addresses"].get("write")
     return {
         **{name: proxies.get(name, {}) for name in PROXIES},
         "hosts": {name: public[name] for name in hosts},
         "nodes": {name: public[name] for name in topology["database"]},
         "port": port,
-        "ports": list(_ports(proxies, {name: public[name] for name in hosts} | ({"the VIP": vip} if vip else {}))),
+        "ports": list(_ports(proxies, {name: public[name] for name in hosts}, vip)),
+        "vip_ports": list(_vips(values["virtual_addresses"], port)) if proxies else [],
+        # Where the probe's logins come from. A node's connection may have one of its VIPs as the source.
+        "probe_sources": list(dict.fromkeys([*nodes, *values["virtual_addresses"].values(), *addresses]))
+        if proxies
+        else [],
         "vip": vip,
         "prefix": ipaddress.ip_network(values["networks"]["public"]).prefixlen if vip else None,
         "mover": ("keepalived" if topology["proxies"] else "pacemaker") if vip else "",

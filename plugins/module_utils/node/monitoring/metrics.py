@@ -121,8 +121,12 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         lambda state: min(state.vitals.certificates.values(), default=None),
     ),
     "pgha_proxies_down": (
-        "The ports of proxies that do not answer this primary.",
+        "The ports of proxies through which a login and a query from this primary fail.",
         lambda state: list(state.vitals.proxies.values()).count(False) if state.vitals.proxies else None,
+    ),
+    "pgha_client_ports_down": (
+        "The ports at which no other address serves the clients instead.",
+        lambda state: len(state.vitals.failed_ports(Code.CLIENTS_NOT_SERVED)) if state.vitals.proxies else None,
     ),
     "pgha_source_streaming": (
         "Only in a standby cluster: 1 if this node gets the WAL of its source.",

@@ -22,7 +22,7 @@ from ...postgres.gateway import SUPERUSER, Session
 from ...postgres.rebuild import file_access
 from ..config import NodeConfig
 from ..rehearsal.run import Rehearsal
-from . import snapshot, vitals
+from . import ports, snapshot, vitals
 
 BRIEF_SECONDS = 1.0
 
@@ -32,6 +32,14 @@ def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
         with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.instance.login()) as session:
             return vitals.of_server(config, session.ask)
     return vitals.of_server(config, None)
+
+
+def _check_ports(config: NodeConfig) -> ports.Checked:
+    databases = None
+    if config.proxies:
+        with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.instance.login()) as session:
+            databases = ports.databases(config, session.ask)
+    return ports.check(config, databases)
 
 
 def observed() -> Vitals:
@@ -88,14 +96,14 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
             found = replace(found, obstacles=rehearsal.run(), logged=_logged(config))
     if not thorough:
         # What an operation must not break. A slow proxy is left out, so that it delays nothing and is no finding.
-        answers = vitals.greet_proxies(config, BRIEF_SECONDS) if role == snapshot.PRIMARY else {}
+        answers = ports.greet_proxies(config, BRIEF_SECONDS) if role == snapshot.PRIMARY else {}
         return replace(found, proxies={name: True for name, pem in answers.items() if pem is not None})
     files = file_access.inaccessible(config.instance.data, SUPERUSER) if config.instance.data_directory else []
     # The data directory of a passive node with a disk that moves is not mounted.
     version = config.instance.version
     return replace(
         found,
-        **vitals.of_host(config, primary=role == snapshot.PRIMARY),
+        **vitals.of_host(config, _check_ports(config) if role == snapshot.PRIMARY else None),
         move=vitals.of_move(config, found),
         kept_bytes=_kept_bytes(config.instance.data.resolve()) if config.instance.data_directory else {},
         inaccessible=[str(path) for path in files],

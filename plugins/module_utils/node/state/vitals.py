@@ -8,13 +8,10 @@ from __future__ import annotations
 import contextlib
 import functools
 import shutil
-import socket
 import ssl
-import struct
 import threading
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
@@ -29,16 +26,15 @@ from ...move import view as move_view
 from ...move.side import RECORD, Record
 from ...postgres.contents import damage, wraparound
 from ...postgres.disk_space import mounts_of
-from ...postgres.local.ping import SSL_REQUEST
 from ...postgres.rebuild.clone import links
 from ..config import PATH, RUN_DIRECTORY, NodeConfig
 from ..monitoring.events import Event, Kind
-from . import site_view
+from . import ports, site_view
+from .ports import Ask
 
 INTERVAL_SECONDS = 15.0
-ANSWER_SECONDS = 3.0
 DEPLOY_SECONDS = 3600.0
-CANCEL_NOTHING = struct.pack("!IIii", 16, 80877102, -1, -1)
+DURING_A_DEPLOY = (Code.PROXY_DOWN, Code.CLIENTS_NOT_SERVED, Code.SOURCE_NOT_STREAMING)
 SERVER = """
 SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
        coalesce(sum(checksum_failures), 0)::bigint, extract(epoch FROM max(checksum_last_failure))::float8,
@@ -46,7 +42,6 @@ SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_
         FROM pg_stat_replication)
 FROM pg_stat_database
 """
-Ask = Callable[[str], list[Any]]
 
 
 @functools.lru_cache(maxsize=64)
@@ -57,38 +52,6 @@ def expiry(pem: str) -> float:
         for block in (ssl.PEM_HEADER + text for text in pem.split(ssl.PEM_HEADER)[1:])
     )
     return min((ssl.cert_time_to_seconds(end.strip().partition("=")[2]) for end in ends), default=float(2**40))
-
-
-def greet(host: str, port: int, *, pooler: bool, seconds: float = ANSWER_SECONDS) -> str | None:
-    """Return the certificate that a port presents; None without an answer. HAProxy answers only through a node."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # No login follows, and a certificate that is no longer valid is what this looks for.
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    with contextlib.suppress(OSError), socket.create_connection((host, port), seconds) as plain:
-        plain.sendall(SSL_REQUEST)
-        if (answer := plain.recv(1)) != b"S":
-            return "" if answer else None
-        with context.wrap_socket(plain) as secured:
-            found = ssl.DER_cert_to_PEM_cert(secured.getpeercert(binary_form=True) or b"")
-            # Each is the way to leave that the server logs no warning for.
-            with contextlib.suppress(OSError):
-                if pooler:
-                    secured.sendall(CANCEL_NOTHING)
-                    secured.recv(1)
-                else:
-                    secured.unwrap().close()
-            return found
-    return None
-
-
-def greet_proxies(config: NodeConfig, seconds: float = ANSWER_SECONDS) -> dict[str, str | None]:
-    """Return the result of :func:`greet` for each port of the proxies, by its name."""
-    with ThreadPoolExecutor(16) as pool:
-        answers = {
-            proxy["name"]: pool.submit(greet, proxy["host"], proxy["port"], pooler=proxy["tls"], seconds=seconds)
-            for proxy in config.proxies
-        }
-    return {name: answer.result() for name, answer in answers.items()}
 
 
 def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
@@ -135,12 +98,14 @@ def of_move(config: NodeConfig, server: Vitals) -> dict[str, Any]:
     return asdict(move_view.read(config.instance.login(), server.move_view)) if server.move else {}
 
 
-def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
-    """Return the fields that take files and the network, and so may take long."""
-    answers = greet_proxies(config) if primary else {}
-    presented = [(one["name"], pem) for one in config.proxies if one["tls"] and (pem := answers.get(one["name"]))]
+def of_host(config: NodeConfig, checked: ports.Checked | None) -> dict[str, Any]:
+    """Return the fields that take files, and so may take long.
+
+    :param checked: on a primary, what the ports have answered.
+    """
+    checked = checked or ports.Checked({}, {})
     seconds = {}
-    for name, pem in (*_certificates(config), *presented):
+    for name, pem in (*_certificates(config), *checked.certificates.items()):
         with contextlib.suppress(PghaError):
             seconds[name] = int(expiry(pem) - time.time())
     data, places = config.instance.data, {}
@@ -152,7 +117,7 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
             _space({str(mount): path for mount, path in mounts.items() if path not in places.values()})
         ),
         "certificates": seconds,
-        "proxies": {name: pem is not None for name, pem in answers.items()},
+        **checked.vitals(config),
         "space": dict(_space(places)),
     }
 
@@ -160,7 +125,9 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
 def is_deploying(config: NodeConfig, settings: Path = PATH, records: Path = Path("/var/lib")) -> bool:
     """Return whether a deploy has lately written the node's settings, and has not ended. It installs proxies last."""
     record = records / f"pgha-deploy-{config.cluster}.json"
-    written, ended = (path.stat().st_mtime if path.exists() else 0.0 for path in (settings, record))
+    paths = (record, settings, settings.with_name(ports.PASSWORD_FILE.name))
+    ended, *times = (path.stat().st_mtime if path.exists() else 0.0 for path in paths)
+    written = max(times)
     return ended < written and time.time() - written < DEPLOY_SECONDS
 
 
@@ -189,24 +156,30 @@ class Watch:
     """Keeps the vitals current without delaying the observer."""
 
     def __init__(self, config: NodeConfig, clock: Callable[[], float]) -> None:
-        self.vitals = Vitals()
+        self.vitals, self.databases = Vitals(), ports.Databases(config)
         self._config, self._clock = config, clock
         self._asked = clock()
         self._thread: threading.Thread | None = None
         self._changes = ProblemEvents(config.name)
         self._fresh = self._deploying = False
 
-    def _collect(self, server: Vitals, primary: bool) -> None:
-        self.vitals = replace(server, **of_host(self._config, primary=primary), move=of_move(self._config, server))
-        self._deploying, self._fresh = is_deploying(self._config), True
+    def _collect(self, server: Vitals, primary: bool, databases: list[str] | None) -> None:
+        config, checked = self._config, None
+        deploying = is_deploying(config)
+        if primary:
+            # A deploy changes the probe's password on one host after another.
+            self.databases.note(checked := ports.check(config, None if deploying else databases))
+        self.vitals = replace(server, **of_host(config, checked), move=of_move(config, server))
+        self._deploying, self._fresh = deploying, True
 
     def poll(self, ask: Ask | None, *, primary: bool) -> None:
         """Start the next collection if it is due."""
-        if self._clock() - self._asked >= INTERVAL_SECONDS and not (self._thread and self._thread.is_alive()):
+        if due := self._clock() - self._asked >= INTERVAL_SECONDS and not (self._thread and self._thread.is_alive()):
             self._asked = self._clock()
-            self._thread = threading.Thread(
-                target=self._collect, args=(of_server(self._config, ask), primary), daemon=True
-            )
+        self.databases.poll(ask if primary else None, due=due)
+        if due:
+            arguments = (of_server(self._config, ask), primary, self.databases.next())
+            self._thread = threading.Thread(target=self._collect, args=arguments, daemon=True)
             self._thread.start()
 
     def events(self, reported: list[str]) -> Iterator[Event]:
@@ -214,5 +187,5 @@ class Watch:
         if not self._fresh:
             return
         vitals, name, self._fresh = self.vitals, self._config.name, False
-        expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if self._deploying else set()
+        expected = {code.code for code in DURING_A_DEPLOY if self._deploying}
         yield from self._changes.of([*vitals.problems(name), *vitals.space_problems(name)], reported, expected)

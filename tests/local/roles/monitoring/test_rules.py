@@ -42,6 +42,7 @@ CASES = [
     ({"pgha_etcd_members_down": 1}, {}, "PghaEtcdMemberDown"),
     ({"pgha_disk_hung": 1, "pgha_disk_failing": 0, "pgha_process_stopped": 0}, {}, "PghaNodeSick"),
     ({"pgha_rehearsal_failed": 1}, {"pgha_transaction_id_age": 12e8}, "PghaRehearsalFailed PghaTransactionIdsLow"),
+    ({"pgha_proxies_down": 2, "pgha_client_ports_down": 1}, {}, "PghaProxyDown PghaClientsNotServed"),
     ({"pgha_proxies_down": 2}, {"pgha_data_damaged": 1}, "PghaProxyDown PghaDataDamaged"),
     (
         {"pgha_certificate_expiry_seconds": 86400},

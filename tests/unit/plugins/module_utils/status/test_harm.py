@@ -70,7 +70,8 @@ def test_what_was_asked_for_passes_or_was_there_is_no_harm(before, after):
 
 def test_only_a_port_of_a_proxy_that_answered_before_counts():
     assert harm(SOUND, SOUND, {HOST: True}, {HOST: True, VIP: False}) == ""
-    assert f"no answer from {HOST}, {VIP}\nNext: " in harm(SOUND, SOUND, {VIP: True}, {HOST: False, VIP: False})
+    message = f"a login and a query fail through {HOST} (no answer), {VIP} (no answer)\nNext: "
+    assert message in harm(SOUND, SOUND, {VIP: True}, {HOST: False, VIP: False})
 
 
 def test_no_warning_fails_a_playbook():

@@ -18,9 +18,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.status import vitals 
 from ansible_collections.pgha.cluster.tests.support.fakes import node_states
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 from ansible_collections.pgha.cluster.tests.support.local import certificates
-from ansible_collections.pgha.cluster.tests.support.local.proxies import PORTS, PROXY, local_proxies
-
-DAY = 86400
 
 
 def codes(found):
@@ -34,36 +31,15 @@ def test_the_first_certificate_of_a_file_to_expire_counts(tmp_path):
         (tmp_path / "pgha-server.crt").write_text(
             certificates.issue("a", days=99).pem + certificates.issue("b", days=days).pem
         )
-        found = Vitals(**vitals.of_host(config, primary=True))
+        found = Vitals(**vitals.of_host(config, None))
         assert codes(found) == expected
     text = metrics.render(replace(node_states.PRIMARY, vitals=found))
     assert "\npgha_certificate_expiry_seconds -8" in text and "\npgha_data_free_bytes " in text
 
 
-def test_the_primary_sees_which_proxies_answer_and_their_certificates():
-    ports = [{"name": name, "host": PROXY, "port": port, "tls": name != "haproxy"} for name, port in PORTS.items()]
-    config = NodeConfig("shop", "n1", "vote", proxies=ports)
-    with local_proxies() as proxies:
-        proxies.render()
-        proxies.start(*PORTS)
-        logs = [proxies.directory / name for name in ("pgha-pgpool/log", "pgha-pgbouncer/log")]
-        before = [log.read_text().count("WARNING") for log in logs]
-        found = vitals.of_host(config, primary=True)
-        assert found["proxies"] == dict.fromkeys(PORTS, True)
-        assert [log.read_text().count("WARNING") for log in logs] == before
-        assert {name: left // DAY for name, left in found["certificates"].items() if name in PORTS} == {
-            "pgbouncer": 29,
-            "pgpool": 29,
-        }
-        # HAProxy still listens, and leads nowhere.
-        proxies.stop("pgbouncer", "pgpool")
-        proxies.server.stop()
-        assert vitals.of_host(config, primary=True)["proxies"] == dict.fromkeys(PORTS, False)
-
-
 def test_a_problem_is_reported_once_if_it_lasts_and_so_is_its_end(monkeypatch):
     now, reported, host = [0.0], [], {}
-    monkeypatch.setattr(vitals, "of_host", lambda _config, **_more: host)
+    monkeypatch.setattr(vitals, "of_host", lambda _config, _checked: host)
     watch = vitals.Watch(NodeConfig("shop", "n1", "vote"), lambda: now[0])
 
     def poll(**found):
