@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fault matrix: each fault of a sick node, on the primary and on the standby, under the application's load.
 
-The arguments are example inventories. PGHA_BENCH_MATCH is a regular expression for "<fault> on the <role>". It measures
-the cells that results/faults.jsonl lacks, and writes the tables of docs/fault-matrix.md.
+The arguments are example inventories, or "proxies" for the faults of a proxy host. PGHA_BENCH_MATCH is a regular
+expression for "<fault> on the <role>". It measures the cells that results/faults.jsonl lacks, and writes the tables of
+docs/fault-matrix.md.
 """
 
 import contextlib
@@ -24,7 +25,7 @@ from ansible_collections.pgha.cluster.tests.support.clients.application import (
     application_on,
     must_deploy_and_start,
 )
-from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures import faults, proxy_faults
 from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
     FAULTS,
     MACHINES,
@@ -35,14 +36,15 @@ from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
 )
 from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXY_PAIR, Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 RESULTS, PAGE = PROJECT / "tests" / "bench" / "results" / "faults.jsonl", PROJECT / "docs" / "fault-matrix.md"
 GENERATED = "<!-- make bench-faults writes the rest of this page. -->"
 EVERY_FAULT, HUNG_DISK = ("pacemaker", "cloud", "patroni"), ("keepalived", "vote")
-STACKS = (*EVERY_FAULT, *HUNG_DISK)
+PROXIES, VIP_HOLDER = "proxies", "holder of the VIP"
+STACKS = (*EVERY_FAULT, *HUNG_DISK, PROXIES)
 DISKS = {ONE_DISK: ("/var",), WAL_DISK: ("/var", "/wal"), MACHINES: ()}
 FAULT_SECONDS, HEAL_SECONDS = 60, 200
 
@@ -76,6 +78,8 @@ def deployed(stack: str, layout: str) -> Iterator[tuple[Application, Listener]]:
     """Provide a busy cluster, and the receiver of its alerts."""
     prefix = f"10.{200 + STACKS.index(stack)}"
     example = Example(stack, f"f{stack}", prefix, disks=DISKS[layout], own_kernels=layout == MACHINES)
+    if stack == PROXIES:
+        example = Example("keepalived", f"f{stack}", prefix, additions=(PROXY_PAIR, "all: {vars: {pgha_pgpool: true}}"))
     with on_a_lab(example) as cluster, application_on(cluster) as application, Listener(f"{prefix}.0.1") as alerts:
         wal = {"postgresql_wal_directory": "/wal/main"} if layout == WAL_DISK else {}
         cluster.declare("faults", {"pgha_hooks": {"webhook": alerts.address}, **wal})
@@ -91,8 +95,27 @@ def _is_well(server: Server) -> bool:
     return server.published().get("vitals", {}).get("ailments") == {}
 
 
+def _measure_proxy(application: Application, alerts: Listener, name: str) -> Cell:
+    cluster, named, healed = application.cluster, [], None
+
+    def wait_for_the_alert() -> None:
+        with contextlib.suppress(AssertionError):
+            named.append(wait_until(lambda: any('"proxy_down"' in body for body in alerts.bodies), FAULT_SECONDS, name))
+
+    alerts.bodies.clear()
+    outage, repaired = proxy_faults.write_outage(cluster, name, wait_for_the_alert), time.monotonic()
+    with contextlib.suppress(AssertionError):
+        proxy_faults.wait_sound(cluster)
+        healed = round(time.monotonic() - repaired, 1)
+        wait_until(lambda: any('"problem_ended"' in body for body in alerts.bodies), FAULT_SECONDS, "the alert ends")
+    # A lost commit has ended the run.
+    return Cell(PROXIES, name, VIP_HOLDER, round(outage, 1), 0, bool(named), healed)
+
+
 def measure(application: Application, alerts: Listener, stack: str, name: str, role: str) -> Cell:
     """Run one fault."""
+    if stack == PROXIES:
+        return _measure_proxy(application, alerts, name)
     cluster, fault, healed, lost = application.cluster, FAULTS[name], None, None
     # An alert is not repeated while its problem lasts.
     wait_until(lambda: all(map(_is_well, cluster.servers())), HEAL_SECONDS, "the last fault is no longer reported")
@@ -131,6 +154,8 @@ def store(cell: Cell) -> None:
 
 def cases_of(stack: str) -> list[tuple[str, str]]:
     """Return the faults and roles that a stack is measured with."""
+    if stack == PROXIES:
+        return [(name, VIP_HOLDER) for name in proxy_faults.FAULTS]
     return list(itertools.product(FAULTS if stack in EVERY_FAULT else ["disk hung"], ROLES))
 
 
@@ -145,13 +170,14 @@ def table(stacks: Sequence[str]) -> str:
 def page() -> str:
     """Return the page of the manual with the stored results."""
     written = PAGE.read_text(encoding="utf-8").partition(GENERATED)[0]
-    return f"{written}{GENERATED}\n\n{table(EVERY_FAULT)}\n\n{table(HUNG_DISK)}\n"
+    return f"{written}{GENERATED}\n\n{table(EVERY_FAULT)}\n\n{table(HUNG_DISK)}\n\n{table([PROXIES])}\n"
 
 
 def missing(stack: str, layout: str) -> list[tuple[str, str]]:
     """Return the selected faults and roles without a result."""
     done, pattern = stored(), os.environ.get("PGHA_BENCH_MATCH", "")
-    cases = (case for case in cases_of(stack) if FAULTS[case[0]].layout == layout and (stack, *case) not in done)
+    layouts = {name: ONE_DISK if stack == PROXIES else FAULTS[name].layout for name, _role in cases_of(stack)}
+    cases = (case for case in cases_of(stack) if layouts[case[0]] == layout and (stack, *case) not in done)
     return [case for case in cases if re.search(pattern, " on the ".join(case))]
 
 
