@@ -109,6 +109,24 @@ def must_follow_a_higher_limit(application: Application) -> None:
     cluster.must_sql(raised, "ALTER SYSTEM RESET max_connections; SELECT pg_reload_conf()")
 
 
+def must_promote_a_standby_whose_limit_is_too_low(application: Application) -> None:
+    """The primary crashes while its standby's replay is paused for a higher max_connections."""
+    cluster = application.cluster
+    with application.step("a still higher limit on the standby") as run:
+        raised = run.standby
+        cluster.must_sql(raised, "ALTER SYSTEM SET max_connections = 450")
+        with faults.shut_down(raised):
+            pass
+    with application.step("crash beside a paused standby") as run:
+        run.primary.ssh("pgha switchover --yes", timeout=120)
+        wait_until(lambda: cluster.sql(run.primary, "SELECT pg_is_wal_replay_paused()") == "t", 30, "its replay pauses")
+        with faults.killed(raised, "postgres"):
+            # Pacemaker would repeat a failed promotion only after a minute.
+            run.primary_is(run.primary, 25)
+    for server in cluster.servers():
+        cluster.must_sql(server, "ALTER SYSTEM RESET max_connections; SELECT pg_reload_conf()")
+
+
 def must_lower_limits(application: Application) -> None:
     """Lower max_connections, raise a related limit, and add limits of the processes and a map."""
     cluster = application.cluster
@@ -183,6 +201,7 @@ STEPS = (
     must_repair_after_a_crash,
     must_start_on_less_memory,
     must_follow_a_higher_limit,
+    must_promote_a_standby_whose_limit_is_too_low,
     must_lower_limits,
     must_pass_the_drill_when_hardened,
     must_change_addresses,
