@@ -146,14 +146,16 @@ class Vitals:
 
     def _ports(self) -> Iterator[Finding]:
         errors = {one["name"]: one["error"] for one in self.port_failures}
-        down = [name for name, serves in self.proxies.items() if not serves]
-        for code, text, names in (
-            (Code.CLIENTS_NOT_SERVED, "clients are not served by", self.failed_ports(Code.CLIENTS_NOT_SERVED)),
-            (Code.PROXY_DOWN, "a login and a query fail through", down),
-            (Code.PORT_FULL, "no connection is free through", self.failed_ports(Code.PORT_FULL)),
-        ):
-            if names:
-                yield Finding(code, f"{text} {', '.join(f'{one} ({errors.get(one, NO_ANSWER)})' for one in names)}")
+
+        def listed(names: list[str]) -> str:
+            return ", ".join(f"{name} ({errors.get(name, NO_ANSWER)})" for name in names)
+
+        if unserved := self.failed_ports(Code.CLIENTS_NOT_SERVED):
+            yield Finding(Code.CLIENTS_NOT_SERVED, f"clients are not served by {listed(unserved)}")
+        if down := [name for name, serves in self.proxies.items() if not serves]:
+            yield Finding(Code.PROXY_DOWN, f"a login and a query fail through {listed(down)}")
+        if full := self.failed_ports(Code.PORT_FULL):
+            yield Finding(Code.PORT_FULL, f"no connection is free through {listed(full)}")
 
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""
