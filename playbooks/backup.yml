@@ -27,6 +27,7 @@
 - name: Take the backup
   hosts: "{{ [__pgha_order.node | default('pgha_database')] + __pgha_order.standbys | default([]) + groups['pgha_backup'] | default([]) }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   vars:

@@ -14,6 +14,7 @@
   gather_facts: true
   gather_subset: ["!all", "!min", distribution]
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
@@ -43,6 +44,7 @@
 - name: Discard the victim's changes and resynchronize
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

@@ -15,6 +15,7 @@
   gather_facts: true
   gather_subset: ["!all", "!min", distribution]
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
@@ -42,6 +43,7 @@
 - name: Verify the disks
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

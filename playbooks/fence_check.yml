@@ -75,6 +75,7 @@
   hosts: pgha_database
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:

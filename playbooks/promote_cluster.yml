@@ -32,6 +32,7 @@
 - name: Check the source
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/promotion.yml]
   environment: "{{ pgha_module_environment }}"
@@ -67,6 +68,7 @@
 - name: Promote the cluster
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/promotion.yml]
   environment: "{{ pgha_module_environment }}"
@@ -112,6 +114,7 @@
 - name: Join the standbys
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/promotion.yml]
   environment: "{{ pgha_module_environment }}"
@@ -130,6 +133,7 @@
 - name: Back up the promoted cluster
   hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/backups.yml, vars/promotion.yml]
   environment: "{{ pgha_module_environment }}"

@@ -34,7 +34,6 @@
 - name: Rebuild the standby
   hosts: pgha_database
   serial: 1
-  any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

@@ -9,7 +9,6 @@
 
 - name: Read the secrets of the hosts
   hosts: "{{ __pgha_hosts }}"
-  any_errors_fatal: true
   gather_facts: false
   ignore_unreachable: true
   vars_files: [vars/cluster.yml]

@@ -51,6 +51,7 @@
 - name: Leave the primary as a plain PostgreSQL
   hosts: "{{ [__pgha_plan.primary] | select | list + __pgha_plan.standbys }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

@@ -50,6 +50,7 @@
 - name: Stop the node
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -114,6 +115,7 @@
 - name: Delete the removed node
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"

@@ -78,6 +78,7 @@
 - name: Plan the restore
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/restore.yml]
   environment: "{{ pgha_module_environment }}"
@@ -106,6 +107,7 @@
 - name: Restore the primary
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/restore.yml]
   environment: "{{ pgha_module_environment }}"
@@ -158,6 +160,7 @@
 - name: Clone the standbys
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
@@ -196,6 +199,7 @@
 - name: Complete the restore
   hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/backups.yml, vars/restore.yml]
   environment: "{{ pgha_module_environment }}"

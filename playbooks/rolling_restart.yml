@@ -189,7 +189,6 @@
 
 - name: Restart Pgpool-II where it has a new certificate
   hosts: "{{ __pgha_proxy_hosts }}"
-  any_errors_fatal: true
   gather_facts: false
   # A proxy host that is down reads the certificate when it starts.
   ignore_unreachable: true

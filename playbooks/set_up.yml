@@ -1,9 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Internal: the phases of deploy.yml that change the hosts. Do not run it alone: it needs the results of the earlier plays.
-#
-# With any_errors_fatal alone, Ansible counts a host that becomes unreachable twice, and runs the later plays on the remaining groups.
-# max_fail_percentage ends the run there.
 - name: Compare with the last deploy
   ansible.builtin.import_playbook: private/_compare.yml
 

@@ -26,6 +26,7 @@
 - name: Read the state of the nodes
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: true
   gather_subset: ["!all", "!min", distribution]
   vars_files: [vars/cluster.yml]
@@ -78,6 +79,7 @@
 - name: Install and check the new version
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/upgrade.yml]
   environment: "{{ pgha_module_environment }}"
@@ -155,6 +157,9 @@
       ansible.builtin.debug:
         msg: The new version accepts writes. Failover stays paused until the deploy is complete; if that fails, run upgrade.yml again.
 
+- name: End the run if a node was lost
+  ansible.builtin.import_playbook: private/_require_nodes.yml
+
 - name: Inspect the hosts
   ansible.builtin.import_playbook: private/_inspect.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
@@ -183,6 +188,7 @@
 - name: Complete the upgrade
   hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/backups.yml, vars/upgrade.yml]
   environment: "{{ pgha_module_environment }}"

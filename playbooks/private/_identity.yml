@@ -4,8 +4,8 @@
 - name: Read the identity of the nodes
   hosts: pgha_database
   any_errors_fatal: true
+  max_fail_percentage: 99
   gather_facts: false
-  ignore_unreachable: true
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:

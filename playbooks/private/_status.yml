@@ -48,7 +48,6 @@
   hosts: >-
     {{ ['localhost'] + hostvars['localhost'].pgha_status.report.servers | map(attribute='name') | list
     if hostvars['localhost'].pgha_status.harm | default([]) else ['!all'] }}
-  any_errors_fatal: true
   gather_facts: false
   ignore_unreachable: true
   vars_files: [../vars/cluster.yml]
@@ -75,4 +74,5 @@
         msg: "{{ (['The playbook leaves the cluster worse than it found it:'] + pgha_status.harm) | join(__pgha_newline) }}"
       vars:
         __pgha_newline: "\n"
+      any_errors_fatal: true
       when: inventory_hostname == 'localhost' and pgha_status.harm | length > 0

@@ -47,3 +47,6 @@
 
     - name: Switch over
       ansible.builtin.import_tasks: ../tasks/switchover.yml
+
+- name: End the run if a node was lost
+  ansible.builtin.import_playbook: _require_nodes.yml

@@ -4,13 +4,13 @@
 """Every play loads the variables that it reads, and runs on all hosts."""
 
 import functools
-import subprocess
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.meta import house
+from ansible_collections.pgha.cluster.tests.meta.test_lost_hosts import CLEANS_UP, GOES_ON, LOSING, REQUIRE_NODES
 from ansible_collections.pgha.cluster.tests.support.local.unreachable import UNREACHABLE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
@@ -24,8 +24,6 @@ COMPARE_NOTHING = (
     # The operator asks for the harm, or it is already there.
     *("drbd_resolve_split_brain", "drill", "fence_check", "maintenance", "remove_cluster"),
 )
-ENDING = ((("any_errors_fatal", True), ("max_fail_percentage", 99)), (("serial", 1),))
-"""The keywords of a play after which nothing runs if it loses a host."""
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 
@@ -79,34 +77,23 @@ def test_a_playbook_that_changes_the_cluster_compares_it_with_what_it_found(verb
     assert remembers and compares and remembers[0] < compares[-1]
 
 
-@pytest.mark.parametrize("verb", ["deploy", "reload", "rotate_secrets", "rolling_restart"])
-def test_a_host_that_is_lost_halfway_ends_the_run(verb: str) -> None:
-    """Otherwise the proxies would get passwords that the nodes lack, and the status would find no node."""
-    keywords = ("any_errors_fatal", "max_fail_percentage", "serial")
-    kinds = {
-        tuple((key, play[key]) for key in keywords if key in play)
-        for play in plays(f"{verb}.yml")
-        if "environment" in play and not play.get("ignore_unreachable")
-        # The other node of a switchover still has to resume PgBouncer.
-        if play["name"] != "Switch over"
-    }
-    assert kinds <= set(ENDING), verb
-
-
 @pytest.mark.slow_variants
-@pytest.mark.parametrize("kind", ENDING, ids=["together", "one at a time"])
-def test_ansible_ends_the_run_after_such_a_play(kind: tuple[tuple[str, int], ...], tmp_path: Path) -> None:
-    here = {"ansible_connection": "local"}
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"a": UNREACHABLE, "b": here}}}))
-    goes_on = {"ansible.builtin.debug": {"msg": "it goes on"}}
-    losing = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.raw": "true"}, goes_on], **dict(kind)}
+@pytest.mark.parametrize("kind", LOSING)
+def test_ansible_treats_a_lost_host_as_that_kind_of_play_says(kind: str, tmp_path: Path) -> None:
+    hosts = {"a": UNREACHABLE, "b": {"ansible_connection": "local"}}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pgha_database": {"hosts": hosts}}))
+    goes_on, cleans_up = ({"ansible.builtin.debug": {"msg": text}} for text in ("it goes on", "it cleans up"))
+    tasks = [{"block": [{"ansible.builtin.raw": "true"}, goes_on], "always": [cleans_up]}]
+    losing = {"hosts": "all", "gather_facts": False, "tasks": tasks, **LOSING[kind]}
+    ending = [{"ansible.builtin.import_playbook": str(PLAYBOOKS / "private" / REQUIRE_NODES)}] * (kind == CLEANS_UP)
     later = {"hosts": "localhost", "gather_facts": False, "tasks": [goes_on]}
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([losing, later]))
-    argv = ["ansible-playbook", "-i", tmp_path / "hosts.yml", tmp_path / "play.yml"]
-    done = subprocess.run(
-        argv, env=Playbooks.environment(), stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([losing, *ending, later]))
+    done = Playbooks(tmp_path, {}).execute(["ansible-playbook", "-i", f"{tmp_path}/hosts.yml", f"{tmp_path}/play.yml"])
+    assert "UNREACHABLE" in done.output, done.output
+    assert (done.rc == 0, done.output.count("it goes on")) == ((True, 3) if kind == GOES_ON else (False, 0)), (
+        done.output
     )
-    assert done.returncode != 0 and "UNREACHABLE" in done.stdout and "it goes on" not in done.stdout, done.stdout
+    assert kind != CLEANS_UP or "it cleans up" in done.output, done.output
 
 
 def test_private_playbooks_are_in_their_folder_and_every_file_that_a_playbook_names_exists() -> None:
