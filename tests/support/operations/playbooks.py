@@ -12,10 +12,10 @@ import sys
 import tempfile
 import textwrap
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 import yaml
 
@@ -110,21 +110,31 @@ class Playbooks:
             "ANSIBLE_NOCOLOR": "1",
         }
 
-    def run(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
-        """Run a playbook, whether it succeeds or not."""
-        began = time.monotonic()
-        done = subprocess.run(
-            self.argv(playbook, *options, **variables),
+    def start(self, argv: Sequence[str], output: int | IO[str] = subprocess.PIPE) -> subprocess.Popen[str]:
+        """Start a command line, with everything that it prints in one stream."""
+        return subprocess.Popen(
+            argv,
             cwd=PROJECT,
             env=self.environment(),
             stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
+            stdout=output,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=patient(PLAY_SECONDS),
-            check=False,
         )
-        return PlaybookResult(done.returncode, unfolded(done.stdout), time.monotonic() - began)
+
+    def run(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
+        """Run a playbook, whether it succeeds or not."""
+        return self.execute(self.argv(playbook, *options, **variables))
+
+    def execute(self, argv: Sequence[str]) -> PlaybookResult:
+        """Run a command line, whether it succeeds or not."""
+        began = time.monotonic()
+        with self.start(argv) as process:
+            try:
+                output = process.communicate(timeout=patient(PLAY_SECONDS))[0]
+            finally:
+                process.kill()
+        return PlaybookResult(process.returncode, unfolded(output), time.monotonic() - began)
 
     def must(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
         """Run a playbook that must succeed."""
@@ -141,15 +151,7 @@ class Playbooks:
         :param task: a part of the task's name.
         :return: whether it reached the task; otherwise it has completed.
         """
-        process = subprocess.Popen(
-            [*PID_NAMESPACE, *self.argv(playbook, **variables)],
-            cwd=PROJECT,
-            env=self.environment(),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        )
+        process = self.start([*PID_NAMESPACE, *self.argv(playbook, **variables)])
         assert process.stdout is not None
         tail: list[str] = []
         reached = False
@@ -167,15 +169,7 @@ class Playbooks:
     def disturbed(self, playbook: str, task: str, fault: Callable[[], object]) -> PlaybookResult:
         """Run a playbook to its end, and cause a fault as soon as it starts the task with this part in its name."""
         began, lines, struck = time.monotonic(), [], False
-        with subprocess.Popen(
-            ["timeout", str(patient(PLAY_SECONDS)), *self.argv(playbook)],
-            cwd=PROJECT,
-            env=self.environment(),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        ) as process:
+        with self.start(["timeout", str(patient(PLAY_SECONDS)), *self.argv(playbook)]) as process:
             for line in process.stdout or ():
                 lines.append(line)
                 if not struck and line.startswith("TASK [") and task in line:
@@ -187,14 +181,7 @@ class Playbooks:
     @contextlib.contextmanager
     def running(self, playbook: str, **variables: Any) -> Iterator[None]:
         """Run a playbook in the background, and kill it with SIGKILL at the end of the block."""
-        process = subprocess.Popen(
-            [*PID_NAMESPACE, *self.argv(playbook, **variables)],
-            cwd=PROJECT,
-            env=self.environment(),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-        )
+        process = self.start([*PID_NAMESPACE, *self.argv(playbook, **variables)], subprocess.DEVNULL)
         try:
             yield
         finally:
