@@ -259,6 +259,7 @@ _OTHERS = {
     "vote_from_0_1_0": Setup(Example("vote"), commit=releases.FORMAT_1),
     "extensions": Setup(Example("vote", release="trixie", additions=(BACKUPS,))),
     "twenty_edits": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
+    "power_cuts": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
 }
 
 
