@@ -125,6 +125,9 @@ def test_what_both_proxies_share_moves_nothing(cluster):
         wait_until(lambda: "clients_not_served" in health.kinds(primary, since), 120, "the primary raises the alert")
         broken.close()
         proxy_faults.wait_sound(cluster)
+    # Until then, another fault of a proxy would raise no new alert.
+    ended = f"{primary.name} no longer reports proxy_down"
+    wait_until(lambda: ended in [event["text"] for event in health.events(primary, since)], 60, "the alert ends")
 
 
 @on(long=["keepalived"])
