@@ -9,6 +9,7 @@ See docs/adr/node-commands.md.
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import time
 from collections.abc import Iterator, Mapping
@@ -161,6 +162,16 @@ def plan_rebuild(node: NodeConfig, manager: Manager, request: Rebuild) -> list[s
     return [f"{plan['decision']}: {plan['reason']}"]
 
 
+def _has_rejoined(node: NodeConfig, manager: Manager) -> bool:
+    """Return whether it streams as a verified member. The automatic rejoin may have overtaken the caller's plan."""
+    with contextlib.suppress(PghaError), contextlib.closing(PostgresProbe(node)) as probe:
+        # Patroni's report does not say whether the data is verified, and it has no such rejoin.
+        if probe.read([]).streaming and not node.patroni:
+            view = manager.read()[0]
+            return view.role == STANDBY and view.report is not None and view.report.member(node.name).verified
+    return False
+
+
 def rebuild(node: NodeConfig, manager: Manager, request: Rebuild, report: Report) -> None:
     """Make this node a standby of the primary. Data that only it has is moved aside (S4)."""
     if isinstance(manager, DiskManager):
@@ -171,7 +182,11 @@ def rebuild(node: NodeConfig, manager: Manager, request: Rebuild, report: Report
     with exclusive(node):
         LedgerFile().hold()
         options = _copy_options(node, manager, request)
-        copied = replace_data(manager, lambda: as_owner(_copy, node, options, request, report, False), automatic=False)
+        if not options["force"] and _has_rejoined(node, manager):
+            copied = {"decision": "keep", "reason": "it has rejoined by itself meanwhile"}
+        else:
+            copy = functools.partial(as_owner, _copy, node, options, request, report, False)
+            copied = replace_data(manager, copy, automatic=False)
     for line in (f"{copied['decision']}: {copied['reason']}", *copied.get("warnings", ())):
         report(line)
     wait_for_standby(node, manager)
