@@ -179,3 +179,13 @@ def attempts(config: NodeConfig, wanted: Sequence[Login]) -> Iterator[Obstacle]:
             except PghaError as error:
                 failed.add(login.node)
                 yield from filter(None, [explain(config, login, error)])
+
+
+def outdated_passwords(config: NodeConfig) -> Iterator[Obstacle]:
+    """Report that another node refuses the password. Any other failure may only mean that it is down."""
+    for login in (login for login in needed(config) if login.database == "replication"):
+        try:
+            _connect(config, login)
+        except PghaError as error:
+            if "password authentication failed" in refusal(error):
+                yield from filter(None, [explain(config, login, error)])

@@ -125,9 +125,16 @@ class Rehearsal:
                 f"{RECHECK}; or, if it persists, run the playbook rolling_restart",
             )
 
+    def _way_back(self) -> list[Obstacle]:
+        """A node that was down during a rotation has no stream, and a rebuild would use the same passwords."""
+        config = self._config
+        inputs = _stamps(config.instance.password_file)
+        return self._unless_recent("passwords", inputs, lambda: logins.outdated_passwords(config), seconds=0)
+
     def _server(self) -> Iterator[Obstacle]:
         config, processes = self._config, Processes(self._config.instance.data)
         if processes.postmaster() is None or processes.status() != "ready":
+            yield from self._way_back()
             return
         own = logins.needed(config)
         try:
@@ -140,6 +147,8 @@ class Rehearsal:
         if found := list(logins.catalog(config, self._link.ask)):
             yield from found
             return
+        if not streams and (config.instance.data / "standby.signal").exists():
+            yield from self._way_back()
         # Only an open stream proves that another node runs.
         linked = [name for name, address in config.peers.items() if {name.lower(), address} & set(streams)]
         wanted = [login for login in own if login.node in ("", *linked)]

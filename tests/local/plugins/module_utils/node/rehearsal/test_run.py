@@ -145,6 +145,17 @@ def test_a_sound_pair_has_no_obstacle_and_the_rehearsal_leaves_no_trace(pair):
     assert [node.obstacles() for node in pair.values()] == [[], []]
 
 
+def test_a_node_without_a_stream_notices_that_it_has_missed_a_rotation(pair):
+    primary, standby = pair.values()
+    primary.server.sql("ALTER ROLE pgha_replication PASSWORD 'new'")
+    assert standby.restarts()
+    running = standby.obstacles()
+    standby.server.stop()
+    assert [(one["operation"], one["fix"]) for one in running] == [("rejoin", "")] and standby.obstacles() == running
+    primary.server.stop()
+    assert standby.obstacles() == []
+
+
 def test_hardening_takes_nothing_away_that_the_roles_need(pair):
     for change in HARMLESS.values():
         if not change.needs:
