@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
-# Then it creates the extensions that have waited for it, and restarts a Pgpool-II that has a new certificate.
+# Then it creates the extensions that have waited for it, and restarts a pooler with a certificate or settings that it cannot reload.
 # Clients see the pause of one switchover; to lower max_connections or a related limit, that of one restart of the primary.
 # `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
 # PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd. `os_updates` installs all
@@ -187,20 +187,20 @@
     - name: Wait until it votes again
       ansible.builtin.import_tasks: tasks/require_votes.yml
 
-- name: Restart Pgpool-II where it has a new certificate
+- name: Restart the poolers that cannot reload a change
   hosts: "{{ __pgha_proxy_hosts }}"
   gather_facts: false
-  # A proxy host that is down reads the certificate when it starts.
+  # A proxy host that is down reads it when it starts.
   ignore_unreachable: true
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Restart it on one host at a time
+    - name: Restart each on one host at a time
       ansible.builtin.include_tasks: tasks/proxies.yml
       vars:
         __pgha_entry: restart
-        __pgha_proxies: [pgpool]
-      when: "'pgpool' in pgha_config.local_proxies"
+        __pgha_proxies: "{{ pgha_config.local_proxies | reject('eq', 'haproxy') }}"
+      when: pgha_config.local_proxies | length > 0
 
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

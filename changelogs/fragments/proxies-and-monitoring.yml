@@ -8,7 +8,7 @@ breaking_changes:
   - >-
     pgpool - reads go to the primary, because a standby can lack the session's own commit. To use the standbys, give a client an ``application_name`` that
     begins with ``standby-reads``, or set ``database_redirect_preference_list: ".*:standby"`` in ``pgha_pgpool.settings``. Such a session returns to the
-    primary once it writes. The deploy restarts Pgpool-II.
+    primary once it writes.
   - >-
     The exporters and ``/metrics`` answer only the cluster's hosts and ``pgha_monitors``, also without ``pgha_firewall``. List your Prometheus servers there
     before you deploy, even if they are in ``pgha_client_networks``. ``pgha_monitoring`` now needs a kernel with nftables.

@@ -8,7 +8,7 @@ security_fixes:
     ``remove_cluster``, the primary and the repository host can still read the backups.
   - >-
     The certificates that the cluster issues to PgBouncer and Pgpool-II are valid only for a server. etcd, ZooKeeper, Patroni, pgBackRest
-    and PostgreSQL accepted them from a client. The next deploy replaces them, which restarts Pgpool-II on one host at a time.
+    and PostgreSQL accepted them from a client. The next deploy replaces them, and Pgpool-II presents its new one after ``rolling_restart``.
   - >-
     The passwords and the community of an SNMP fence device appear neither in the CIB nor on a command line.
 breaking_changes:

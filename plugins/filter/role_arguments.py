@@ -18,7 +18,7 @@ from ..module_utils.patroni.settings import dynamic
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
 from ..module_utils.postgres.config.packages import for_version
-from ..module_utils.proxy import pgbouncer
+from ..module_utils.proxy import pgbouncer, restarts
 from ..module_utils.proxy.pgpool import pool_passwd
 from ..module_utils.vrrp import plan
 from ..plugin_utils.filter_errors import filter_errors
@@ -94,6 +94,11 @@ def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any])
     return vars(pgbouncer.pooling(installed, settings))
 
 
+def pooler_restarts(text: str, program: str, before: Mapping[str, str]) -> dict[str, Any]:
+    """Return the settings in a pooler's new configuration that need a restart."""
+    return vars(restarts.needed(program, before, restarts.settings_in(text)))
+
+
 class FilterModule:
     """The filters of this file."""
 
@@ -104,6 +109,7 @@ class FilterModule:
             "_for_version": for_version,
             "_layout_problems": problems_of_layout,
             "_limit_lines": as_filter(limit_lines),
+            "_restarts": pooler_restarts,
             "_user_maps": as_filter(user_maps),
             "backup_layout": backup_layout,
             "corosync_sections": as_filter(sections),

@@ -12,6 +12,7 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.errors import ParseError
 from ..common.runner import Runner, run
+from .restarts import settings_in
 
 PROGRAMS, CONFIGURATION = Path("/usr/sbin"), Path("/etc")
 FILES = {"haproxy": "haproxy.cfg", "pgbouncer": "pgbouncer.ini", "pgpool": "pgpool.conf"}
@@ -29,15 +30,15 @@ def _version(runner: Runner, program: Path) -> list[int]:
 
 
 def read(runner: Runner, programs: Path = PROGRAMS, configuration: Path = CONFIGURATION) -> dict[str, dict[str, Any]]:
-    """Return ``version`` and ``configured`` of each proxy, and PgBouncer's ``pool_mode``."""
+    """Return ``version`` and ``configured`` of each proxy, a pooler's ``settings``, and PgBouncer's ``pool_mode``."""
     paths = {name: configuration / f"pgha-{name}" / file for name, file in FILES.items()}
     found: dict[str, dict[str, Any]] = {
         name: {"version": _version(runner, programs / name), "configured": path.exists()}
         for name, path in paths.items()
     }
-    text = paths["pgbouncer"].read_text(encoding="utf-8") if paths["pgbouncer"].exists() else ""
-    mode = re.search(r"(?m)^pool_mode *= *(\w+)", text)
-    found["pgbouncer"]["pool_mode"] = mode[1].lower() if mode else ""
+    for name in ("pgbouncer", "pgpool"):
+        found[name]["settings"] = settings_in(paths[name].read_text(encoding="utf-8")) if paths[name].exists() else {}
+    found["pgbouncer"]["pool_mode"] = found["pgbouncer"]["settings"].get("pool_mode", "").lower()
     return found
 
 

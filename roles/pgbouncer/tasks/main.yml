@@ -18,7 +18,7 @@
 - name: Configure and run PgBouncer
   when: common_proxy_installed
   block:
-    - name: Read the version and the pool mode of PgBouncer
+    - name: Read the version and the settings of PgBouncer
       pgha.cluster._node:
         call: proxy.installed.read_deployed
       register: __pgbouncer_found
@@ -27,6 +27,13 @@
       pgha.cluster.warn:
         msg: "{{ __pgbouncer_pooling.warning }}"
       when: __pgbouncer_pooling.warning | length > 0
+
+    - name: Name the restart that cannot wait
+      pgha.cluster.warn:
+        msg: >-
+          This run restarts PgBouncer on {{ inventory_hostname }}, which disconnects its clients, to change
+          {{ __pgbouncer_restarts.now | join(', ') }}.
+      when: __pgbouncer_restarts.now | length > 0
 
     - name: Write the password, the certificate, the configuration and the unit of PgBouncer
       pgha.cluster.place:
@@ -57,6 +64,15 @@
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', 'pgbouncer.ini.j2') }}"
             validate: "/usr/local/sbin/pgha-try-proxy {{ pgbouncer_port }} %s /usr/sbin/pgbouncer /run/try/config"
+          # Their times outlast an interrupted run. They follow the configuration, which may be refused.
+          - path: "{{ __pgbouncer_directory }}/restart-now"
+            mode: "0644"
+            content: "{{ now() }}\n"
+            only_if: "{{ __pgbouncer_restarts.now | length > 0 }}"
+          - path: "{{ __pgbouncer_directory }}/restart-later"
+            mode: "0644"
+            content: "{{ now() }}\n"
+            only_if: "{{ __pgbouncer_restarts.later | length > 0 }}"
           - path: "{{ __pgbouncer_unit }}"
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
@@ -66,13 +82,16 @@
     - name: Run PgBouncer
       pgha.cluster.place:
         services:
-          - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_unit }}"], port: "{{ pgbouncer_port }}"}
           - name: "{{ __pgbouncer_unit | basename }}"
-            files: ["{{ __pgbouncer_directory }}"]
-            # After a reload, a client in session mode would get a server connection with what others have SET.
-            on_change: >-
-              {{ 'restarted' if __pgbouncer_pooling.settings.pool_mode == 'session'
-              and __pgbouncer_found.proxies.pgbouncer.pool_mode not in ['', 'session'] else 'reloaded' }}
+            files: ["{{ __pgbouncer_directory }}/restart-now"]
+            port: "{{ pgbouncer_port }}"
+          - name: "{{ __pgbouncer_unit | basename }}"
+            files: ["{{ __pgbouncer_directory }}/restart-later", "{{ __pgbouncer_unit }}"]
+            on_change: warned
+            warning: >-
+              PgBouncer on {{ inventory_hostname }} applies {{ __pgbouncer_restarts.later | join(', ') or 'an earlier change' }}
+              only when it restarts, which disconnects its clients. To restart it, run rolling_restart.yml.
+          - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_directory }}"], on_change: reloaded}
       throttle: 1
 
     - name: Let every pause expire

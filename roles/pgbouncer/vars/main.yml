@@ -3,7 +3,6 @@
 __pgbouncer_directory: /etc/pgha-pgbouncer
 __pgbouncer_unit: /etc/systemd/system/pgha-pgbouncer.service
 __pgbouncer_service:
-  # It reads the port only at startup, and a changed unit restarts it.
   description: "PgBouncer on port {{ pgbouncer_port }}"
   lines:
     - Type=notify
@@ -24,6 +23,8 @@ __pgbouncer_pooling: >-
 # Before 1.20, auth_query can only run in the database that the client asks for.
 __pgbouncer_lookup: >-
   {{ {'auth_dbname': 'postgres'} if pgbouncer_central_lookup and __pgbouncer_found.proxies.pgbouncer.version >= [1, 20] else {} }}
+__pgbouncer_restarts: >-
+  {{ lookup('ansible.builtin.template', 'pgbouncer.ini.j2') | pgha.cluster._restarts('pgbouncer', __pgbouncer_found.proxies.pgbouncer.settings) }}
 __pgbouncer_defaults:
   max_client_conn: 2000
   # JDBC sends it.

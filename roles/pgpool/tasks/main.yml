@@ -18,10 +18,17 @@
 - name: Configure and run Pgpool-II
   when: common_proxy_installed
   block:
-    - name: Read the version of Pgpool-II
+    - name: Read the version and the settings of Pgpool-II
       pgha.cluster._node:
         call: proxy.installed.read_deployed
       register: __pgpool_found
+
+    - name: Name the restart that cannot wait
+      pgha.cluster.warn:
+        msg: >-
+          This run restarts Pgpool-II on {{ inventory_hostname }}, which disconnects its clients, to change
+          {{ __pgpool_restarts.now | join(', ') }}.
+      when: __pgpool_restarts.now | length > 0
 
     # pcp.conf is empty, so no user can detach or promote a node.
     - name: Write the passwords, the certificate, the configuration and the unit of Pgpool-II
@@ -53,6 +60,15 @@
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', 'pgpool.conf.j2') }}"
             validate: "/usr/local/sbin/pgha-try-proxy {{ pgpool_port }} %s {{ __pgpool_command }} -f /run/try/config"
+          # Their times outlast an interrupted run. They follow the configuration, which may be refused.
+          - path: "{{ __pgpool_directory }}/restart-now"
+            mode: "0644"
+            content: "{{ now() }}\n"
+            only_if: "{{ __pgpool_restarts.now | length > 0 }}"
+          - path: "{{ __pgpool_directory }}/restart-later"
+            mode: "0644"
+            content: "{{ now() }}\n"
+            only_if: "{{ __pgpool_restarts.later | length > 0 }}"
           - path: "{{ __pgpool_unit }}"
             mode: "0644"
             content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
@@ -65,15 +81,12 @@
       vars:
         __common_proxy_service: "{{ __pgpool_service }}"
 
-    # Only passwords and client networks can change without a restart, so one host restarts at a time.
+    # One host restarts at a time.
     - name: Run Pgpool-II
       pgha.cluster.place:
         services:
           - name: "{{ __pgpool_unit | basename }}"
-            files:
-              - "{{ __pgpool_unit }}"
-              - "{{ __pgpool_directory }}/pgpool.conf"
-              - "{{ __pgpool_directory }}/key"
+            files: ["{{ __pgpool_directory }}/restart-now", "{{ __pgpool_directory }}/key"]
             port: "{{ pgpool_port }}"
           - name: "{{ __pgpool_unit | basename }}"
             files: ["{{ __pgpool_directory }}/server.crt"]
@@ -86,6 +99,13 @@
               Pgpool-II on {{ inventory_hostname }} presents its previous certificate until it restarts, which disconnects its clients.
               To restart it, run rolling_restart.yml.
           - name: "{{ __pgpool_unit | basename }}"
-            files: ["{{ __pgpool_directory }}/pool_passwd", "{{ __pgpool_directory }}/pool_hba.conf"]
+            files: ["{{ __pgpool_directory }}/restart-later", "{{ __pgpool_unit }}"]
+            on_change: warned
+            warning: >-
+              Pgpool-II on {{ inventory_hostname }} applies {{ __pgpool_restarts.later | join(', ') or 'an earlier change' }}
+              only when it restarts, which disconnects its clients.
+              To restart it, run rolling_restart.yml.
+          - name: "{{ __pgpool_unit | basename }}"
+            files: ["{{ __pgpool_directory }}/pgpool.conf", "{{ __pgpool_directory }}/pool_passwd", "{{ __pgpool_directory }}/pool_hba.conf"]
             on_change: reloaded
       throttle: 1

@@ -17,6 +17,8 @@ __pgpool_service:
     - KillSignal=SIGINT
     - RuntimeDirectory=pgha-pgpool
     - RemoveIPC=yes
+__pgpool_restarts: >-
+  {{ lookup('ansible.builtin.template', 'pgpool.conf.j2') | pgha.cluster._restarts('pgpool', __pgpool_found.proxies.pgpool.settings) }}
 __pgpool_defaults:
   # Each client takes a process, and a connection to the primary and to a standby.
   num_init_children: 64

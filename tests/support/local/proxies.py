@@ -93,12 +93,16 @@ class Health:
         self._path, self._address = path, address
         self._listener: socket.socket | None = None
 
-    def report(self, role: str, lag: int = 0, *, stale: bool = False, unmanaged: bool = False) -> None:
-        """Publish a state, and start the service if it is stopped."""
+    def report(
+        self, role: str, lag: int = 0, *, stale: bool = False, unmanaged: bool = False, silent: bool = False
+    ) -> None:
+        """Publish a state, and start the service if it is stopped.
+
+        :param silent: the cluster manager does not answer.
+        """
+        manager = ManagerView() if silent else ManagerView(running=True, role=role)
         service, until = ServiceView(role or "stopped", lag_bytes=lag), 0 if stale else math.inf
-        state = Snapshot(
-            "shop", self._path.stem, "vote", ManagerView(role=role), service, valid_until=until, unmanaged=unmanaged
-        )
+        state = Snapshot("shop", self._path.stem, "vote", manager, service, valid_until=until, unmanaged=unmanaged)
         self._path.with_suffix(".new").write_text(state.as_json())
         self._path.with_suffix(".new").replace(self._path)
         if self._listener is None:
@@ -134,7 +138,10 @@ class LocalProxies:
         return self.server.directory
 
     def render(self, **variables: Any) -> dict[str, Any]:
-        """Write the configuration files for these inventory variables; return what else the playbooks derive."""
+        """Write the configuration files for these inventory variables; return what else the playbooks derive.
+
+        Without PgBouncer that is only pg_hba.conf.
+        """
         roles, place = PROJECT / "roles", self.directory
         found = {"proxies": installed.read(run, PROGRAMS, place)}
         local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -153,12 +160,14 @@ class LocalProxies:
         files = [roles / name / kind / "main.yml" for name in (*PORTS, "postgresql") for kind in ("defaults", "vars")]
         files.append(PROJECT / "playbooks/vars/cluster.yml")
         [include] = yaml.safe_load((PROJECT / "playbooks/tasks/proxies.yml").read_text())
-        templates = ", ".join(f"'{roles / path}'" for path in TEMPLATES.values())
+        pooled = {**INVENTORY, **variables}["pgha_pgbouncer"]
+        written = {name: path for name, path in TEMPLATES.items() if pooled or name.startswith("primary/")}
+        templates = ", ".join(f"'{roles / path}'" for path in written.values())
         derived = {
             "texts": f"query('ansible.builtin.template', {templates})",
             "layout": "pgha_config.proxies",
             "databases": "pgbouncer_databases",
-            "warning": "__pgbouncer_pooling.warning",
+            **({"restarts": "__pgpool_restarts", "warning": "__pgbouncer_pooling.warning"} if pooled else {}),
             "bypasses": "pgha_config.proxy_access.bypasses",
             "strings": "connection.lines",
         }
@@ -177,7 +186,7 @@ class LocalProxies:
         )
         assert done.returncode == 0, done.stdout + done.stderr
         (result,) = shown(done.stdout)
-        for name, text in zip(TEMPLATES, result["texts"], strict=True):
+        for name, text in zip(written, result["texts"], strict=True):
             (place / name).write_text(text)
         # The tests have no operating system user for the cluster's own entries.
         hba = self.server.data / "pg_hba.conf"
@@ -187,7 +196,7 @@ class LocalProxies:
             instance=self.server.instance,
             databases=result["databases"],
             password=PASSWORD,
-            pooler=logins.Pooler("pgha_proxy", PASSWORD),
+            pooler=logins.Pooler("pgha_proxy", PASSWORD) if pooled else None,
             check_mode=False,
         )
         return dict(result)
@@ -268,6 +277,8 @@ def _write_files(place: Path) -> None:
     }
     files["userlist.txt"] = f'"pgha_proxy" "{PASSWORD}"\n"pgha_probe" "{PASSWORD}"\n'
     files["pool_passwd"] = pool_passwd(dict.fromkeys(("app", "report", "pgha_probe"), PASSWORD), "key")
+    # Where the play finds it.
+    (place / "pgpool.conf.j2").symlink_to(PROJECT / "roles" / TEMPLATES["pgha-pgpool/pgpool.conf"])
     files["old-worker.lua"] = (PROJECT / "roles/haproxy/files/old-worker.lua").read_text()
     for directory in (place / f"pgha-{name}" for name in PORTS):
         directory.mkdir()

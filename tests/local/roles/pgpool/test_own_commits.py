@@ -61,3 +61,20 @@ def test_a_listed_database_is_read_from_a_standby(proxies):
             return read(session, False, False) == NODES["n2"]
 
     assert wait_until(reaches_the_standby, 30, "a session reads from the standby")
+
+
+def test_a_reload_keeps_the_sessions_and_applies_all_that_names_no_restart(proxies):
+    changes = {"database_redirect_preference_list": "shop:standby", "num_init_children": 9}
+
+    def reaches_the_standby():
+        with proxies.connect(PORTS["pgpool"], autocommit=True) as session:
+            return read(session, False, False) == NODES["n2"]
+
+    with proxies.connect(PORTS["pgpool"], autocommit=True) as session:
+        assert proxies.render(pgha_pgpool={"settings": changes})["restarts"] == {
+            "now": [],
+            "later": ["num_init_children"],
+        }
+        proxies.reload("pgpool")
+        wait_until(reaches_the_standby, 30, "a new session reads from the standby")
+        assert session.execute("PGPOOL SHOW num_init_children", prepare=False).fetchall() == [("8",)]

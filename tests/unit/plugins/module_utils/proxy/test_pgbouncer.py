@@ -53,5 +53,10 @@ def test_a_host_reports_what_is_installed_and_configured(tmp_path):
     found = installed.read(
         lambda *_argv, **_more: Completed(0, "PgBouncer 1.18.0\nlibevent 2.1.12", ""), tmp_path, tmp_path
     )
-    assert found["pgbouncer"] == {"version": OLD, "configured": True, "pool_mode": "transaction"}
+    assert found["pgbouncer"] == {
+        "version": OLD,
+        "configured": True,
+        "pool_mode": "transaction",
+        "settings": {"pool_mode": "Transaction"},
+    }
     assert found["haproxy"] == {"version": [], "configured": False}
