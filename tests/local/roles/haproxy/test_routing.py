@@ -70,7 +70,7 @@ def wait_past_patience(proxies):
 
 
 @pytest.mark.slow_variants
-@pytest.mark.parametrize("fault", ["stale", "stopped", "unmanaged"])
+@pytest.mark.parametrize("fault", ["silent", "stale", "stopped", "unmanaged"])
 def test_a_monitoring_fault_affects_no_client_until_another_node_is_primary(proxies, fault):
     with proxies.connect(WRITE_PORT) as writer, session_on_the_standby(proxies) as reader:
         reader.autocommit = True
