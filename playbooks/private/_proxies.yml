@@ -31,15 +31,17 @@
         common_proxy_layout: "{{ pgha_config.proxies }}"
         common_proxy_probe_password: "{{ pgha_secrets.probe_password }}"
         common_proxy_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
-      when: pgha_config.local_proxies | length > 0 and pgha_config.proxies.mover == 'keepalived'
+      when: pgha_config.local_proxies | length > 0 and pgha_config.proxies.mover | length > 0
 
     - name: Remove the proxies' VIP
       ansible.builtin.include_role:
         name: pgha.cluster.common_proxy
         tasks_from: no_vip
+      vars:
+        common_proxy_layout: "{{ pgha_config.proxies }}"
       when:
         - not pgha_config.local_proxies or pgha_config.proxies.mover != 'keepalived'
-        - "'keepalived.service' in host_running.split()"
+        - host_running.split() | intersect(['keepalived.service', 'pgha-vip-check.service']) | length > 0
 
     - name: Stop the proxies that are turned off
       ansible.builtin.include_role:

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The service pgha-vip-check: tells keepalived to give up the proxies' VIP if another host serves clients better.
+"""The service pgha-vip-check: has keepalived or Pacemaker move the proxies' VIP if another host serves clients better.
 
 A failure that the other hosts share moves nothing, and neither does a full pool or a stall. See docs/adr/proxies.md.
 """
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import math
 import re
@@ -17,6 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
 from ..common.settings_file import load_settings
 from ..common.system.host_probes import is_local
 from ..common.system.proc import text_of
@@ -28,6 +31,8 @@ from .probe import Answer, Outcome, Port
 
 LOG = logging.getLogger("pgha-vip-check")
 VERDICT = Path("/run/pgha-vip-check/verdict")
+ATTRIBUTE = "pgha-proxy"
+"""Where Pacemaker moves the VIP, it prefers a node without this attribute."""
 TICK_SECONDS, HOLDER_SECONDS, IDLE_SECONDS = 0.5, 5.0, 30.0
 OWN_SECONDS, OTHER_SECONDS = 5.0, 2.5
 """The other host has to be clearly faster, or a slow primary would move the VIP back and forth."""
@@ -43,6 +48,7 @@ class Settings:
 
     :ivar ports: the ``port`` and the ``program`` of each proxy.
     :ivar peers: the addresses of the other proxy hosts.
+    :ivar mover: ``keepalived`` or ``pacemaker``.
     """
 
     vip: str
@@ -50,6 +56,7 @@ class Settings:
     ports: list[dict[str, str]]
     tolerance: float
     password: str = field(repr=False)
+    mover: str = "keepalived"
 
 
 @dataclass
@@ -200,14 +207,32 @@ class Check:
         self._said = text
 
 
+class Attribute:
+    """Tells Pacemaker the verdict."""
+
+    def __init__(self, runner: Runner = run) -> None:
+        self._runner, self._told, self._again = runner, False, -math.inf
+
+    def tell(self, *, leave: bool, now: float) -> None:
+        """Do so after a change, and from time to time: Pacemaker may be down, and forgets it when it restarts."""
+        if leave != self._told or now >= self._again:
+            argv, done = ["attrd_updater", f"--name={ATTRIBUTE}", "--update=leave" if leave else "--delete"], False
+            with contextlib.suppress(PghaError):
+                done = self._runner(argv, timeout=OWN_SECONDS).rc == 0
+            self._told, self._again = leave, now + (IDLE_SECONDS if done else HOLDER_SECONDS)
+
+
 def main(arguments: Sequence[str]) -> int:
     """Run until killed. The argument is the file with the settings."""
     configure_logging()
-    check, published = Check(load_settings(Settings, Path(arguments[0]))), ""
+    settings = load_settings(Settings, Path(arguments[0]))
+    check, attribute, published = Check(settings), Attribute(), ""
     while True:
         keep_alive()
         check.step()
         if (verdict := "leave" if check.decision.leave else "stay") != published:
             records.publish(VERDICT, f"{verdict}\n")
             published = verdict
+        if settings.mover == "pacemaker":
+            attribute.tell(leave=check.decision.leave, now=time.monotonic())
         time.sleep(TICK_SECONDS)

@@ -1,12 +1,19 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Moves `common_proxy_layout.vip` between the proxy hosts. One that serves clients worse than another gives it up.
-- name: Install keepalived's check of the proxies
+- name: Install the check of the proxies
   pgha.cluster.place:
     programs: {/usr/local/sbin/pgha-vip-check: proxy.vip_check}
     files:
-      - {path: /usr/local/sbin/pgha-proxies-listen, mode: "0755", content: "{{ lookup('ansible.builtin.template', 'pgha-proxies-listen.j2') }}"}
-      - {path: "{{ __common_proxy_check_file }}", owner: pgha-proxy, mode: "0600", content: "{{ __common_proxy_check | to_nice_json }}\n", secret: true}
+      - path: /usr/local/sbin/pgha-proxies-listen
+        mode: "0755"
+        content: "{{ lookup('ansible.builtin.template', 'pgha-proxies-listen.j2') }}"
+        only_if: "{{ not __common_proxy_by_pacemaker }}"
+      - path: "{{ __common_proxy_check_file }}"
+        owner: "{{ __common_proxy_service.user }}"
+        mode: "0600"
+        content: "{{ __common_proxy_check | to_nice_json }}\n"
+        secret: true
       - {path: "{{ __common_proxy_check_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'proxy.service.j2') }}"}
     services:
       - name: "{{ __common_proxy_check_unit | basename }}"
@@ -34,3 +41,4 @@
     keepalived_advert_seconds: 0.3
     keepalived_check_command: /usr/local/sbin/pgha-proxies-listen
     keepalived_check_seconds: 1
+  when: not __common_proxy_by_pacemaker

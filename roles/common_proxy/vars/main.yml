@@ -13,11 +13,17 @@ __common_proxy_check:
   ports: "{{ common_proxy_layout.ports | selectattr('entry') }}"
   tolerance: "{{ common_proxy_failure_tolerance_seconds | float }}"
   password: "{{ common_proxy_probe_password }}"
+  mover: "{{ common_proxy_layout.mover }}"
+__common_proxy_by_pacemaker: "{{ common_proxy_layout.mover == 'pacemaker' }}"
 __common_proxy_check_service:
   description: Decide whether this host may hold the proxies' VIP
+  # The proxies' own user must not be able to change the CIB.
+  user: "{{ 'hacluster' if __common_proxy_by_pacemaker else 'pgha-proxy' }}"
+  group: "{{ 'haclient' if __common_proxy_by_pacemaker else 'pgha-proxy' }}"
   lines:
     - "ExecStart=/usr/local/sbin/pgha-vip-check {{ __common_proxy_check_file }}"
     # systemd removes the verdict with the service, so keepalived never reads an old one.
     - RuntimeDirectory=pgha-vip-check
+    - "ExecStopPost={{ '-/usr/sbin/attrd_updater --name=pgha-proxy --delete' if __common_proxy_by_pacemaker else '' }}"
     - WatchdogSec=60
     - WatchdogSignal=SIGKILL

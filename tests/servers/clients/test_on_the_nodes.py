@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import proxies
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS
+from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = [pytest.mark.on("pacemaker_unattended"), pytest.mark.usefixtures("healed")]
@@ -22,6 +23,10 @@ def test_pacemaker_runs_haproxy_as_a_clone_and_moves_its_vip(clients: Cluster) -
         with proxies.writing(clients, "clone", {"haproxy": (proxies.vip(clients), PORTS["haproxy"])}) as writers:
             proxies.switch_over(writers)
             holder = proxies.active(clients, clients.database)
+            with faults.service_paused(holder, "pgha-haproxy"):
+                writers.wait_writes(time.monotonic())
+            hung, holder = holder, proxies.active(clients, clients.database)
+            assert holder.name != hung.name
             proxies.power_cut(writers, holder)
             assert proxies.active(clients, clients.database).name != holder.name
     assert not running(clients, "haproxy")
