@@ -34,7 +34,7 @@ files:
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
   /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
   /etc/pgha/control.json: the key of `pgha-control` and the logins of PgBouncer's consoles, readable only by root
-  /etc/pgha/probe.json: the password with which the primary logs in through the proxies, readable only by root
+  /etc/pgha/probe.json: the password with which the primary logs in through the VIPs and the proxies, readable only by root
   /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
   /etc/pgha/backup: the configuration and certificate of `pgha-backup` and of pgBackRest's TLS server
   /etc/pgbackrest/conf.d: pgBackRest's configuration, with the repository's credentials

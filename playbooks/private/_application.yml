@@ -11,7 +11,7 @@
   tasks:
     - name: Stop if none are declared, or there is no primary to apply them on
       ansible.builtin.meta: end_play
-      when: not (pgha_config.databases or pgha_config.users or pgha_config.proxies.hosts) or __pgha_follows or __pgha_not_needed | default(false)
+      when: not (pgha_config.databases or pgha_config.users or pgha_config.proxies.probe_sources) or __pgha_follows or __pgha_not_needed | default(false)
 
     - name: Skip a node that a promotion has not reached
       ansible.builtin.meta: end_host
@@ -45,6 +45,6 @@
         application_port: "{{ postgresql_port }}"
       when: not __pgha_side.read_only | default(false)
 
-    - name: Let PgBouncer look up passwords
+    - name: Let PgBouncer look up passwords, and the cluster check its ports
       ansible.builtin.import_tasks: ../tasks/pooler_logins.yml
       when: not __pgha_side.read_only | default(false) or pgha_config.databases | map(attribute='name') is subset(__pgha_side.copied)

@@ -11,7 +11,7 @@
     pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
   when: pgha_config.proxies.pgbouncer | length > 0
 
-- name: Let the cluster check its proxies by a login
+- name: Let the cluster check its ports by a login
   pgha.cluster._node:
     call: proxy.logins.set_up
     with:
@@ -20,4 +20,4 @@
       databases: "{{ pgha_config.databases | selectattr('state', 'eq', 'present') | map(attribute='name') }}"
       password: "{{ pgha_secrets.probe_password }}"
   become: true
-  when: pgha_config.proxies.hosts | length > 0 and not pgha_config.proxies.pgbouncer
+  when: pgha_config.proxies.probe_sources | length > 0 and not pgha_config.proxies.pgbouncer

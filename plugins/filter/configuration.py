@@ -402,7 +402,7 @@ def _values(variables: Mapping[str, Any], *names: str) -> dict[str, Any]:
 
 def proxies(topology: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return which proxies run where."""
-    values = _values(variables, *proxy_layout.PROXIES, "proxy_vip", "virtual_addresses", "networks")
+    values = _values(variables, *proxy_layout.PROXIES, "proxy_vip", "virtual_addresses", "networks", "service")
     return proxy_layout.layout(topology, values, int(variables.get("postgresql_port") or 5432))
 
 

@@ -134,6 +134,7 @@ class Code(enum.Enum):
     PROXY_DOWN = (Topic.ACCESS, _PROBLEM, "A login and a query from the primary fail through a port of a proxy.")
     CLIENTS_NOT_SERVED = (Topic.ACCESS, _PROBLEM, "They fail through a VIP, or through every host that clients try.")
     PORT_FULL = (Topic.ACCESS, _WARNING, "Clients have taken every connection of a proxy or of PostgreSQL.")
+    LOGIN_SLOW = (Topic.ACCESS, _WARNING, "PostgreSQL answers, but a login through a VIP or a proxy takes over 5 s.")
     SOURCE_NOT_STREAMING = (Topic.SITE, _PROBLEM, "A node of a standby cluster gets no WAL from its source.")
     STANDBY_CLUSTER_LAGGING = (Topic.SITE, _PROBLEM, "A standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = (Topic.SITE, _WARNING, "No node of the standby cluster streams from this primary.")

@@ -156,6 +156,8 @@ class Vitals:
             yield Finding(Code.PROXY_DOWN, f"a login and a query fail through {listed(down)}")
         if full := self.failed_ports(Code.PORT_FULL):
             yield Finding(Code.PORT_FULL, f"no connection is free through {listed(full)}")
+        if slow := self.failed_ports(Code.LOGIN_SLOW):
+            yield Finding(Code.LOGIN_SLOW, f"logins are slow through {listed(slow)}")
 
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""

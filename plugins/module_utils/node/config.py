@@ -40,7 +40,7 @@ class NodeConfig:
     :ivar peers: the address at which the standbys reach each node.
     :ivar proxies: the ``name``, ``host`` and ``port`` of each proxy, and whether it has its own certificate (``tls``).
         Also its ``program``, whether clients connect there (``entry``), and whether it takes ``writes``.
-    :ivar vips: the same for the nodes' VIPs, if there are proxies.
+    :ivar vips: the same for the nodes' VIPs.
     :ivar packages: those of ``pgha_packages``.
     """
 

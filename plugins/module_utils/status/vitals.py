@@ -74,7 +74,10 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         Code.CERTIFICATE_EXPIRING: renew,
         Code.CERTIFICATE_EXPIRED: renew,
         Code.PROXY_DOWN: "on that host: systemctl status 'pgha-*' keepalived",
-        Code.CLIENTS_NOT_SERVED: "on each proxy host: journalctl -n 50 -u 'pgha-*' -u keepalived",
+        Code.CLIENTS_NOT_SERVED: "on each proxy host: journalctl -n 50 -u 'pgha-*' -u keepalived"
+        if node.vitals.proxies
+        else f"remove the cause that the error names; for pg_hba.conf or a password: {cluster.config.play('deploy')}",
+        Code.LOGIN_SLOW: "look for a lock on a system catalog in pg_locks, and check the load of the node",
         Code.PORT_FULL: "look for idle clients in pg_stat_activity, or raise the limit that the error names",
         Code.REPLAY_LAGGING: "on the standby: SELECT pg_wal_replay_resume(), or cancel the queries that delay it",
         Code.FILE_INACCESSIBLE: f"on {node.name}: move it out of the data directory, or give it to postgres",

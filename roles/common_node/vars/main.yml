@@ -60,7 +60,7 @@ __common_node_files:
     mode: "0600"
     content: "{{ {'password': pgha_secrets.probe_password} | to_json }}\n"
     secret: true
-    only_if: "{{ pgha_config.proxies.ports | default([]) | length > 0 }}"
+    only_if: "{{ pgha_config.proxies.probe_sources | default([]) | length > 0 }}"
   - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
   - path: /usr/local/lib/pgha/alert-agent
     mode: "0755"

@@ -13,6 +13,7 @@ import secrets
 import shlex
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.failures import proxy_faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
@@ -20,7 +21,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.terminal import t
 from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
 pytestmark = pytest.mark.on("pacemaker")
-MAX_REMOTE_CALLS = 80
+MAX_REMOTE_CALLS = 81
 VAULT_PASSWORD = secrets.token_hex(8)
 
 
@@ -91,6 +92,7 @@ def test_the_tutorial_installs_and_deploys(cluster, application, home):
         assert line.strip() in ("...", *map(str.strip, output.splitlines())), line
     application.must_have_status_ok()
     calls.must_not_exceed(MAX_REMOTE_CALLS)
+    proxy_faults.must_log_in_through_the_vip(cluster)
 
 
 def test_the_application_moves_in(cluster, application, home):

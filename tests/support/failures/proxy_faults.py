@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The faults of the proxy host that holds the VIP, each of which must move it to the other host."""
+"""The faults of the proxy host that holds the VIP, each of which must move it, and a fault of a node's VIP."""
 
 import contextlib
 import time
 from collections.abc import Callable, Iterator
 
 from ..clients import proxies
+from ..clients.client import SHOP
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
 from . import faults
@@ -69,3 +70,14 @@ def must_move_the_vip(cluster: Cluster, name: str) -> None:
     assert outage < BOUND_SECONDS
     wait_sound(cluster)
     assert proxies.active(cluster).name != holder.name
+
+
+def must_log_in_through_the_vip(cluster: Cluster) -> None:
+    """Status must report a declared database that refuses logins. Only the probe fails, so no client notices."""
+    primary, role = cluster.primary(), f"ALTER ROLE pgha_probe IN DATABASE {SHOP}"
+    cluster.must_sql(primary, f"{role} SET session_preload_libraries = gone")
+    try:
+        found = {one["code"]: one["message"] for one in cluster.status()["findings"]}
+    finally:
+        cluster.must_sql(primary, f"{role} RESET ALL")
+    assert f"the write VIP port 5432 (database {SHOP}: " in found.get("clients_not_served", ""), found

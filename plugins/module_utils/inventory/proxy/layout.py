@@ -62,16 +62,17 @@ def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) ->
     addresses = [address for name in hosts for address in topology["addresses"][name]] + ([vip] if vip else [])
     nodes = [address for name in topology["database"] for address in topology["addresses"][name]]
     write = values["virtual_addresses"].get("write")
+    vip_ports = [] if values["service"] else list(_vips(values["virtual_addresses"], port))
     return {
         **{name: proxies.get(name, {}) for name in PROXIES},
         "hosts": {name: public[name] for name in hosts},
         "nodes": {name: public[name] for name in topology["database"]},
         "port": port,
         "ports": list(_ports(proxies, {name: public[name] for name in hosts}, vip)),
-        "vip_ports": list(_vips(values["virtual_addresses"], port)) if proxies else [],
+        "vip_ports": vip_ports,
         # Where the probe's logins come from. A node's connection may have one of its VIPs as the source.
         "probe_sources": list(dict.fromkeys([*nodes, *values["virtual_addresses"].values(), *addresses]))
-        if proxies
+        if proxies or vip_ports
         else [],
         "vip": vip,
         "prefix": ipaddress.ip_network(values["networks"]["public"]).prefixlen if vip else None,

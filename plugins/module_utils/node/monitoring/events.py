@@ -66,6 +66,7 @@ class Kind(enum.Enum):
     PROXY_DOWN = ("warning", "A login and a query from the primary fail through a port of a proxy.")
     CLIENTS_NOT_SERVED = ("critical", "They fail through a VIP, or through every host that clients try.")
     PORT_FULL = ("warning", "Clients have taken every connection of a proxy or of PostgreSQL.")
+    LOGIN_SLOW = ("warning", "PostgreSQL answers, but a login through a VIP or a proxy takes over 5 s.")
     SOURCE_NOT_STREAMING = ("critical", "A node of a standby cluster gets no WAL from its source.")
     STANDBY_CLUSTER_LAGGING = ("warning", "A node of a standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = ("warning", "No node of the standby cluster streams from this primary.")

@@ -125,8 +125,8 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         lambda state: list(state.vitals.proxies.values()).count(False) if state.vitals.proxies else None,
     ),
     "pgha_client_ports_down": (
-        "The ports at which no other address serves the clients instead.",
-        lambda state: len(state.vitals.failed_ports(Code.CLIENTS_NOT_SERVED)) if state.vitals.proxies else None,
+        "On a primary, the failed ports at which no other address serves the clients instead.",
+        lambda state: len(state.vitals.failed_ports(Code.CLIENTS_NOT_SERVED)) if state.role == PRIMARY else None,
     ),
     "pgha_source_streaming": (
         "Only in a standby cluster: 1 if this node gets the WAL of its source.",

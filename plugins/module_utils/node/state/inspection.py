@@ -36,7 +36,7 @@ def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
 
 def _check_ports(config: NodeConfig) -> ports.Checked:
     databases = None
-    if config.proxies:
+    if config.proxies or config.vips:
         with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.instance.login()) as session:
             databases = ports.databases(config, session.ask)
     return ports.check(config, databases)

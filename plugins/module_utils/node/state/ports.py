@@ -14,7 +14,7 @@ import struct
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -23,7 +23,7 @@ from ...model.codes import Code
 from ...model.vitals import NO_ANSWER
 from ...postgres.local.ping import SSL_REQUEST
 from ...proxy import logins
-from ...proxy.probe import DATABASE, Answer, Outcome, Port
+from ...proxy.probe import DATABASE, NO_PRIVILEGE, ROLE, WRONG_PASSWORD, Answer, Outcome, Port, first_failure
 from ...runtime import records
 from ...runtime.loop import ErrorLog
 from ..config import PATH, NodeConfig
@@ -32,10 +32,21 @@ LOG = logging.getLogger("pgha-observer")
 PASSWORD_FILE = PATH.with_name("probe.json")
 ANSWER_SECONDS = 3.0
 LOGIN_SECONDS = 5.0
+WAIT_SECONDS = 3600.0
+LOGGED_TURNS = 20
+"""While PostgreSQL logs each connection, a sound cluster without proxies logs in only at one of so many checks."""
+BUSY = {Outcome.FULL: Code.PORT_FULL, Outcome.SLOW: Code.LOGIN_SLOW}
 CREATE_SECONDS = 5.0
 """From the new directory of a database to its commit."""
 CANCEL_NOTHING = struct.pack("!IIii", 16, 80877102, -1, -1)
+STOPPING = "57P"
+"""Begins the SQLSTATE of a server that starts or stops, and of a session that was terminated."""
+PROBE = f"""SELECT rolcanlogin AND rolconnlimit <> 0 AND coalesce(rolvaliduntil > now(), true),
+current_setting('log_connections') NOT IN ('off', '') OR current_setting('log_disconnections')::bool
+FROM pg_roles WHERE rolname = '{ROLE}'"""
+"""Whether the probe may log in, and whether that is logged. A locked role says nothing about the clients."""
 Ask = Callable[[str], list[Any]]
+_logins: dict[Port, tuple[str, Future[Answer]]] = {}
 
 
 def greet(host: str, port: int, *, pooler: bool, seconds: float = ANSWER_SECONDS) -> str | None:
@@ -72,8 +83,8 @@ def greet_proxies(config: NodeConfig, seconds: float = ANSWER_SECONDS) -> dict[s
 
 def databases(config: NodeConfig, ask: Ask) -> list[str] | None:
     """Return the declared databases that exist; None if there is no probe."""
-    declared = logins.Declared.read(ask) if config.proxies else None
-    return list(declared.existing(ask)) if declared else None
+    declared = logins.Declared.read(ask) if _ports(config) else None
+    return list(declared.existing(ask)) if declared and any(row[0] for row in ask(PROBE)) else None
 
 
 @dataclass(frozen=True)
@@ -87,7 +98,7 @@ class Checked:
     certificates: dict[str, str]
 
     def _is_up(self, port: Mapping[str, Any]) -> bool:
-        return self.answers[port["name"]].outcome in (Outcome.SERVED, Outcome.FULL)
+        return self.answers[port["name"]].outcome in (Outcome.SERVED, *BUSY)
 
     def _failures(self, ports: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, str]]:
         """Clients try every address in their connection string, so one that works is enough."""
@@ -98,8 +109,8 @@ class Checked:
             answer = self.answers[port["name"]]
             if answer.outcome is Outcome.SERVED:
                 continue
-            if answer.outcome is Outcome.FULL:
-                code = Code.PORT_FULL
+            if answer.outcome in BUSY:
+                code = BUSY[answer.outcome]
             else:
                 unserved = port["entry"] and (port["program"], port["port"]) not in served
                 code = Code.CLIENTS_NOT_SERVED if unserved else Code.PROXY_DOWN
@@ -120,33 +131,71 @@ def _ports(config: NodeConfig) -> list[dict[str, Any]]:
     return [{"program": port["name"].split()[0], "entry": False, **port} for port in (*config.proxies, *config.vips)]
 
 
+def _log_in(port: Port, password: str, database: str) -> Answer:
+    """Log in to PostgreSQL. A late login goes on, and no other joins it.
+
+    A backend that waits for a catalog lock keeps its slot after its client has left, so more would fill the server.
+    """
+    if port not in _logins or _logins[port][1].done():
+        begun = Future[Answer]()
+
+        def attempt() -> None:
+            try:
+                begun.set_result(port.attempt(password, WAIT_SECONDS, database))
+            except Exception as error:  # the caller raises it
+                begun.set_exception(error)
+
+        _logins[port] = database, begun
+        threading.Thread(target=attempt, daemon=True).start()
+    database, login = _logins[port]
+    try:
+        answer = login.result(LOGIN_SECONDS)
+    except TimeoutError:
+        return Answer(Outcome.SLOW, f"still waiting after {LOGIN_SECONDS:g} s", database)
+    # CONNECT was revoked from PUBLIC, and pgha-observer is about to grant it.
+    return Answer() if answer.state == NO_PRIVILEGE else answer
+
+
+def _judge(port: Mapping[str, Any], password: str, names: Sequence[str] | None) -> tuple[Answer | None, str | None]:
+    """Return the answer, None if it says nothing; and the certificate of a pooler."""
+    place, silent = Port(port["host"], port["port"], port["program"]), Answer(Outcome.FAILED, NO_ANSWER)
+    own = names if names and port["entry"] and port.get("writes") else ()
+    if port["tls"] or (names is None and place.program):
+        if (pem := greet(place.host, place.port, pooler=port["tls"])) is None:
+            return silent, None
+        return Answer() if names is None else place.probe(password, LOGIN_SECONDS, own), pem if port["tls"] else None
+    if names is None:
+        return None, None
+    answer = first_failure(_log_in(place, password, name) for name in (DATABASE, *own))
+    if answer.outcome is Outcome.SLOW and greet(place.host, place.port, pooler=False) is None:
+        answer = silent
+    # A node that stops, or whose VIP is missing, has findings of its own, which know about a switchover.
+    moving = answer.outcome is Outcome.FAILED and (not answer.state or answer.state.startswith(STOPPING))
+    return None if moving and not place.program else answer, None
+
+
 def check(config: NodeConfig, names: Sequence[str] | None) -> Checked:
     """Log in through every port, and through those that clients write to also to these databases.
 
-    :param names: None to see only whether the ports answer.
+    :param names: None to see only whether the proxies answer.
     """
-    stored = records.read_object(PASSWORD_FILE)
-
-    def judge(port: Mapping[str, Any]) -> tuple[Answer | None, str | None]:
-        pem = greet(port["host"], port["port"], pooler=port["tls"])
-        if pem is None:
-            # A node's VIP that is missing has its own finding.
-            return Answer(Outcome.FAILED, NO_ANSWER) if port["program"] else None, None
-        if names is None or isinstance(stored, Unknown):
-            return Answer(), pem
-        own = names if port["entry"] and port.get("writes") else ()
-        return Port(port["host"], port["port"], port["program"]).probe(stored["password"], LOGIN_SECONDS, own), pem
-
+    stored, ports = records.read_object(PASSWORD_FILE), _ports(config)
+    password, names = ("", None) if isinstance(stored, Unknown) else (stored["password"], names)
     with ThreadPoolExecutor(16) as pool:
-        found = list(zip(_ports(config), pool.map(judge, _ports(config)), strict=True))
+        found = list(zip(ports, pool.map(lambda port: _judge(port, password, names), ports), strict=True))
     answers = {port["name"]: answer for port, (answer, _pem) in found if answer}
-    direct = (answer for port, (answer, _pem) in found if answer and not port["tls"])
-    if any(answer.outcome is Outcome.FULL for answer in direct):
-        # A pooler does not say that PostgreSQL is full, but waits or gives an error of its own.
-        greeted = (port["name"] for port, (_answer, pem) in found if pem and port["tls"])
-        failed = [name for name in greeted if answers[name].outcome is Outcome.FAILED]
-        answers |= {name: replace(answers[name], outcome=Outcome.FULL) for name in failed}
-    return Checked(answers, {port["name"]: pem for port, (_answer, pem) in found if pem and port["tls"]})
+    certificates = {port["name"]: pem for port, (_answer, pem) in found if pem}
+    direct = [(port, answer) for port, (answer, _pem) in found if answer and not port["tls"]]
+    if busy := next((answer.outcome for _port, answer in direct if answer.outcome in BUSY), None):
+        # A pooler does not say that PostgreSQL is full or slow, but waits or gives an error of its own.
+        failed = [name for name in certificates if answers[name].outcome is Outcome.FAILED]
+        answers |= {name: replace(answers[name], outcome=busy) for name in failed}
+    if any(port.get("writes") and answer.outcome is Outcome.SERVED for port, answer in direct):
+        # The standby has not replayed the probe's role, or its new password.
+        answers |= {
+            port["name"]: Answer() for port, one in direct if not port.get("writes") and one.state == WRONG_PASSWORD
+        }
+    return Checked(answers, certificates)
 
 
 class Databases:
@@ -155,7 +204,8 @@ class Databases:
     def __init__(self, config: NodeConfig) -> None:
         self._config, self._logged = config, ErrorLog(LOG)
         self._existing: dict[str, tuple[int, bool]] | None = None
-        self._turns = itertools.count()
+        self._turns, self._checks = itertools.count(), itertools.count()
+        self._may_log_in = self._sparing = self._troubled = False
         self._failed: set[str] = set()
         self._due: set[str] = set()
         self.thread: threading.Thread | None = None
@@ -173,7 +223,9 @@ class Databases:
         """
         if ask and not (due or (self._config.proxies and self._may_have_changed())):
             return
-        declared = logins.Declared.read(ask) if ask and self._config.proxies else None
+        declared = logins.Declared.read(ask) if ask and _ports(self._config) else None
+        self._may_log_in, logged = next(iter(ask(PROBE) if ask and declared else ()), (False, False))
+        self._sparing = logged and not self._config.proxies
         before, self._existing = self._existing or {}, declared.existing(ask) if ask and declared else None
         for name, (oid, granted) in (self._existing or {}).items():
             # A GRANT fails if another session changes the privileges too, so wait a poll for that one to finish.
@@ -188,15 +240,18 @@ class Databases:
         for name in names:
             with self._logged(f"logins to {name}"):
                 if logins.repair(self._config.instance, declared, name):
-                    LOG.warning("the logins to the database %s through the proxies were set up again", name)
+                    LOG.warning("the logins to the database %s were set up again", name)
 
     def next(self) -> list[str] | None:
         """Return those that have failed, and one more in turn, so that the cost does not grow with their number."""
+        if not self._may_log_in or (self._sparing and not self._troubled and next(self._checks) % LOGGED_TURNS):
+            return None
         if not (names := list(self._existing or ())):
-            return None if self._existing is None else []
+            return []
         self._due |= self._failed
         return list(dict.fromkeys([*sorted(self._failed & set(names)), names[next(self._turns) % len(names)]]))
 
     def note(self, checked: Checked) -> None:
         """Remember which have failed."""
         self._failed = {answer.database for answer in checked.answers.values()} - {DATABASE}
+        self._troubled = any(answer.outcome is not Outcome.SERVED for answer in checked.answers.values())

@@ -4,11 +4,18 @@
 """When a proxy host leaves the VIP to another."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.proxy.probe import Answer, Outcome
-from ansible_collections.pgha.cluster.plugins.module_utils.proxy.vip_check import BARRED_SECONDS, Decision, failing
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy.vip_check import (
+    BARRED_SECONDS,
+    Attribute,
+    Decision,
+    failing,
+)
+from ansible_collections.pgha.cluster.tests.support.fakes.server import FakeRunner
 
 PROGRAMS = {5000: "haproxy", 6432: "pgbouncer", 9999: "pgpool"}
-SERVED, FULL, REJECTED, FAILED = map(Answer, Outcome)
+SERVED, FULL, REJECTED, FAILED = (Answer(outcome) for outcome in Outcome if outcome is not Outcome.SLOW)
 
 
 def leaving(at=0):
@@ -66,3 +73,12 @@ def test_a_vip_that_no_better_host_has_is_taken_back_and_not_offered_again_in_va
 )
 def test_what_clients_have_exhausted_is_no_failure(answers, full, expected):
     assert failing(dict(zip(PROGRAMS, answers, strict=True)), PROGRAMS, full) == expected
+
+
+def test_pacemaker_is_told_each_change_at_once_and_again_after_a_failure_or_a_while():
+    runner = FakeRunner({"--update=leave": Completed(102, "", "not connected")})
+    attribute, told = Attribute(runner), []
+    for now, leave in {0: False, 10: False, 11: True, 12: True, 16: True, 17: False, 46: False, 47: False}.items():
+        attribute.tell(leave=leave, now=now)
+        told += [(now, runner.ran.pop().split()[-1])] if runner.ran else []
+    assert told == [(0, "--delete"), (11, "--update=leave"), (16, "--update=leave"), (17, "--delete"), (47, "--delete")]
