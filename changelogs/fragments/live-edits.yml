@@ -4,9 +4,9 @@ bugfixes:
     Adding, changing or removing ``pgha_tls`` no longer blocks the logins through PgBouncer and Pgpool-II. ``deploy`` and ``reload`` make every host trust
     the new authority before a node presents its certificate.
   - >-
-    ``deploy``, ``reload``, ``rotate_secrets`` and ``rolling_restart`` stop when a host becomes unreachable. They used to go on with the other groups of hosts,
-    and could end with a status that found no node.
-  - When a former primary cannot rejoin because it has missed a rotation of the passwords, the status advises a deploy instead of a rebuild.
+    A playbook stops when a host that it is changing becomes unreachable. It used to go on with the other groups of hosts, and could end with a status
+    that found no node.
+  - When a node cannot stream because it has missed a rotation of the passwords, the status advises a deploy instead of a rebuild.
   - On ``vote``, a deploy that restarts ``pgha-agent`` no longer disconnects the clients of the read VIP.
 minor_changes:
   - "``rolling_restart`` creates the declared extensions that had to wait for their library, such as pg_cron."
