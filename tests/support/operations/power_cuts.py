@@ -31,8 +31,13 @@ from .playbooks import PLAY_SECONDS, PlaybookResult, unfolded
 from .steps import ENTRIES
 
 POLL_SECONDS = 0.01
-PERSISTS_SECONDS = 90.0
+PERSISTS_SECONDS = 60.0
 """After this time the operator takes the advice for a state that has not passed by itself."""
+COMMAND = re.compile(
+    r"(?P<playbook>\S*ansible-playbook .*?(?<!status)\.yml(?: -e \S+)*)"
+    r"|^on (?P<host>each node|\S+): (?P<shell>(?:pgha|systemctl (?:re)?start) .*)"
+)
+"""A command in an advice that changes something."""
 _ROUNDS = itertools.count(int(time.time()) % 1000)
 
 
@@ -255,15 +260,14 @@ def run_with_cut(cluster: Cluster, attempt: Attempt, number: int, output: Path) 
 
 
 def _obey(cluster: Cluster, advice: str) -> str:
-    """Run what an advice says; return its error."""
-    if found := re.fullmatch(r"on (each node|\S+): (.*)", advice):
-        hosts = cluster.database if found[1] == "each node" else [found[1]]
-        answers = [cluster.lab[host].ssh(found[2], timeout=PLAY_SECONDS) for host in hosts]
+    """Run the command of an advice; return its error."""
+    found = next(COMMAND.finditer(advice))
+    if found["shell"]:
+        hosts = cluster.database if found["host"] == "each node" else [found["host"]]
+        answers = [cluster.lab[host].ssh(found["shell"], timeout=PLAY_SECONDS) for host in hosts]
         return "\n".join(str(answer) for answer in answers if answer.rc)
-    found = re.search(r"\S*ansible-playbook .*?\.yml(?: -e \S+)*", advice)
-    if not found:
-        return "it has no command"
-    result = cluster.playbooks.execute([*shlex.split(found[0]), "-e", json.dumps(cluster.playbooks.variables)])
+    # The variables only select the SSH key of the lab.
+    result = cluster.playbooks.execute([*shlex.split(found["playbook"]), "-e", json.dumps(cluster.playbooks.variables)])
     return f"{result.first_failure}\n{result.output[-3000:]}" if result.rc else ""
 
 
@@ -272,6 +276,7 @@ def follow_advice(cluster: Cluster) -> None:
     since, done = time.monotonic(), dict[str, str]()
 
     def is_ok() -> bool:
+        nonlocal since
         for server in cluster.lab:
             server.wait_booted()
         status = cluster.status()
@@ -279,15 +284,15 @@ def follow_advice(cluster: Cluster) -> None:
             return True
         print(f"  {time.monotonic() - since:.0f} s: {status['problems']}; next: {status['next']}")
         first, _or, otherwise = next(iter(status["next"]), RECHECK).partition("; or, ")
-        if first.startswith(RECHECK):
-            first = otherwise.partition(": ")[2] if time.monotonic() > since + patient(PERSISTS_SECONDS) else ""
-        if first and not re.search(r"ansible-playbook |^on [\w ]+: (pgha|systemctl (re)?start) ", first):
-            # It only says where to look, so the state has to pass by itself.
-            return False
-        if first:
-            assert first not in done, f"{first} has not helped: {status['problems']}\n{done[first]}"
-            done[first] = _obey(cluster, first)
-            print(f"  followed: {first} {done[first][:600]}")
+        if not COMMAND.search(first):
+            # It says to wait, or where to look. So the state has to pass by itself.
+            if time.monotonic() < since + patient(PERSISTS_SECONDS):
+                return False
+            first = otherwise.partition(": ")[2]
+            assert COMMAND.search(first), f"no command is advised: {status['problems']} {status['next']}"
+        assert first not in done, f"{first} has not helped: {status['problems']}\n{done[first]}"
+        done[first], since = _obey(cluster, first), time.monotonic()
+        print(f"  followed: {first} {done[first][:600]}")
         return False
 
     wait_until(is_ok, UNAIDED_SECONDS, "the status is OK")
