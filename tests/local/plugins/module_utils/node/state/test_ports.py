@@ -12,6 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import V
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.state import ports
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy import logins
 from ansible_collections.pgha.cluster.tests.support.local.proxies import CLIENT, PASSWORD, PROXY, local_proxies
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -54,6 +55,11 @@ def test_a_sound_check_logs_nothing(cluster):
     before, checked = log.read_text(), ports.check(cluster.config, ports.databases(cluster.config, cluster.session.ask))
     assert list(checked.answers.values()) == [ports.Answer()] * 2
     assert log.read_text() == before
+
+
+def test_a_second_deploy_changes_nothing(cluster):
+    done = logins.set_up(instance=cluster.server.instance, databases=["shop"], password=PASSWORD, check_mode=False)
+    assert not done["changed"], done["diff"]
 
 
 def test_a_database_that_refuses_each_login_is_reported(cluster):
