@@ -262,24 +262,23 @@ def _apply_grants(
             yield f"{role} will still get {', '.join(kept)} ({database}): {DEFAULT_REMEDY}."
 
 
-def _set_settings(
-    server: Server, roles: Sequence[User], databases: Sequence[Database], existing: set[str]
-) -> Iterator[str]:
-    """Apply the settings, and yield a warning for those in a database that does not exist."""
-    declared = [
-        settings.Declared("", database.name, database.settings, "settings" in database.keep_unlisted)
-        for database in databases
-        if database.settings is not None
-    ]
+def _declared_settings(roles: Sequence[User], databases: Sequence[Database]) -> Iterator[settings.Declared]:
+    for database in databases:
+        if database.settings is not None:
+            yield settings.Declared("", database.name, database.settings, "settings" in database.keep_unlisted)
     for role in roles:
         if role.settings is not None:
-            declared.append(settings.Declared(role.name, "", role.settings, "settings" in role.keep_unlisted))
-        for database, values in role.database_settings.items():
-            if database in existing:
-                declared.append(settings.Declared(role.name, database, values, "settings" in role.keep_unlisted))
-            else:
-                yield f"{role.name} gets no settings in the database {database} yet: deploy again once it exists."
-    settings.apply(server, declared)
+            yield settings.Declared(role.name, "", role.settings, "settings" in role.keep_unlisted)
+        for name, values in role.database_settings.items():
+            yield settings.Declared(role.name, name, values, "settings" in role.keep_unlisted)
+
+
+def _set_settings(server: Server, declared: Sequence[settings.Declared], existing: set[str]) -> Iterator[str]:
+    """Apply the settings, and yield a warning for those in a database that does not exist."""
+    early = [one for one in declared if one.database and one.database not in existing]
+    for one in early:
+        yield f"{one.role} gets no settings in the database {one.database} yet: deploy again once it exists."
+    settings.apply(server, (one for one in declared if one not in early))
 
 
 def _drop(server: Server, users: Sequence[User], databases: Sequence[Database], existing: set[str]) -> None:
@@ -303,7 +302,9 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
     kept_users = [user for user in users if user.state == "present"]
     kept_databases = [database for database in databases if database.state == "present"]
     roles = [user for user in kept_users if user.name != PUBLIC]
+    declared_settings = list(_declared_settings(roles, kept_databases))
     with Server(instance, {}, check_mode=check_mode) as server:
+        settings.refuse_unknown(server, declared_settings)
         for role in roles:
             set_up_role(server, role.name, role.attributes, role.password, role.connection_limit, expires=True)
         for database in kept_databases:
@@ -327,7 +328,7 @@ def apply(*, instance: Instance, users: Sequence[User], databases: Sequence[Data
         # By database, because each needs a new connection.
         declared.sort(key=lambda grant: grant["database"])
         warnings += _apply_grants(server, declared, existing, planned_schemas)
-        warnings += _set_settings(server, roles, kept_databases, existing | planned)
+        warnings += _set_settings(server, declared_settings, existing | planned)
         _drop(server, users, databases, existing)
     restart = [
         f"The extension {extension} is not created in {', '.join(names)} yet, because PostgreSQL has to restart to "

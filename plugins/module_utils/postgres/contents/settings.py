@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from ...common.errors import PghaError
 from ...common.text.sql import literal, quoted
 from ..config.conf_file import setting_value
 from .objects import Server
@@ -16,6 +18,8 @@ from .objects import Server
 STORED = """SELECT coalesce(rolname, ''), coalesce(datname, ''), name, value FROM pg_db_role_setting
 LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase,
 pg_options_to_table(setconfig) AS setting (name, value)"""
+UNKNOWN = "SELECT name FROM unnest(%s::text[]) AS name WHERE name !~ '[.]' AND current_setting(name, true) IS NULL"
+"""A name with a dot belongs to an extension or an application, and PostgreSQL takes it without knowing it."""
 NAME_LISTS = ("search_path", "temp_tablespaces")
 LIBRARY_LISTS = ("session_preload_libraries", "local_preload_libraries")
 READ_ONLY = "default_transaction_read_only"
@@ -33,6 +37,30 @@ class Declared(NamedTuple):
     settings: Mapping[str, Any]
     keep_unlisted: bool
 
+    @property
+    def whom(self) -> str:
+        """How a message names the role or database."""
+        if not self.role:
+            return f"the database {self.database}"
+        return f"{self.role} in {self.database}" if self.database else self.role
+
+
+def refuse_unknown(server: Server, declarations: Iterable[Declared]) -> None:
+    """Fail with every name that this version of PostgreSQL does not know."""
+    given = [(name, declared.whom) for declared in declarations for name in declared.settings]
+    if not given or not (unknown := {name for (name,) in server.ask(UNKNOWN, ([name for name, _whom in given],))}):
+        return
+    known = [name for (name,) in server.ask("SELECT lower(name) FROM pg_settings")]
+    named = [
+        f"{name} for {whom}" + "".join(f" (did you mean {one}?)" for one in difflib.get_close_matches(name, known, 1))
+        for name, whom in given
+        if name in unknown
+    ]
+    raise PghaError(
+        f"PostgreSQL does not know these settings: {', '.join(named)}. No role or database was changed.",
+        next_step="correct them in pgha_users and pgha_databases",
+    )
+
 
 def _values(name: str, value: Any) -> list[str]:
     """Return the arguments of SET. It would take a whole list in one string for a single element."""
@@ -47,13 +75,13 @@ def _values(name: str, value: Any) -> list[str]:
 
 
 def _apply(server: Server, declared: Declared, stored: Mapping[str, str]) -> None:
-    role, database = declared.role, declared.database
+    role, database, whom = declared.role, declared.database, declared.whom
     if not role:
-        whom, target = f"the database {database}", f"DATABASE {quoted(database)}"
+        target = f"DATABASE {quoted(database)}"
     elif database:
-        whom, target = f"{role} in {database}", f"ROLE {quoted(role)} IN DATABASE {quoted(database)}"
+        target = f"ROLE {quoted(role)} IN DATABASE {quoted(database)}"
     else:
-        whom, target = role, f"ROLE {quoted(role)}"
+        target = f"ROLE {quoted(role)}"
     spellings = {name.lower(): name for name in stored}
     for name, value in declared.settings.items():
         values, spelling = _values(name, setting_value(name, value)), spellings.pop(name, name)

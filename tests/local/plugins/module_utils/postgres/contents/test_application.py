@@ -209,6 +209,16 @@ def test_schemas_get_their_owner_and_extensions_and_only_an_empty_one_is_dropped
     assert "extension citext depends" in apply(server, [], shop({"name": "Tools", "state": "absent"}))["msg"]
 
 
+def test_misspelt_settings_are_all_named_before_any_role_or_database_is_changed(server):
+    # pg_settings does not list role, and a name with a dot may be anything.
+    app = {"name": "app", "settings": {"wrk_mem": 1, "role": "none", "a.b": 1}, "database_settings": {"x": {"zz": 1}}}
+    for check_mode in (True, False):
+        said = apply(server, [app], [{"name": "shop", "settings": {"time_zone": "UTC"}}], check_mode)["msg"]
+        assert "time_zone for the database shop (did you mean timezone?), wrk_mem for app (did you mean" in said
+        assert "work_mem?), zz for app in x." in said
+    assert server.sql("SELECT to_regrole('app'), count(*) FROM pg_database WHERE datname = 'shop'") == "|0"
+
+
 def test_settings_reach_a_session_as_written_and_a_given_mapping_is_complete(server):
     own = {"search_path": ["$user", 'A,"b', "c"], "app.key": PASSWORD, "TimeZone": "Asia/Tokyo", "jit": False}
     app = {"name": "App", "settings": own, "database_settings": {"Shop": {"work_mem": 2048, "search_path": "S, t"}}}
@@ -233,5 +243,4 @@ def test_settings_reach_a_session_as_written_and_a_given_mapping_is_complete(ser
         "reset timezone for App",
     ]
     assert shown("Shop", "work_mem", "default_transaction_read_only") == ["2MB", "on"]
-    assert "unrecognized configuration" in apply(server, [{"name": "App", "settings": {"wrk_mem": 1}}])["msg"]
     assert "no settings in" in apply(server, [{**less, "database_settings": {"later": {"jit": 1}}}])["warnings"][0]
