@@ -3,15 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Steps for a cluster that people have changed."""
 
+import contextlib
 import re
 import shlex
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from ..clients.application import Application
 from ..failures import faults
 from ..failures.changes import HARMLESS, NAMED, PRELUDE, Change
+from ..failures.fault_run import FaultRun
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, replace_address, wait_until
 from . import steps
@@ -93,15 +95,22 @@ def must_start_on_less_memory(application: Application) -> None:
         _follow(cluster, status["next"][:1])
 
 
+@contextlib.contextmanager
+def _standby_rebooted_with(application: Application, connections: int) -> Iterator[FaultRun]:
+    """Raise max_connections on the standby alone. The block runs while that node is down."""
+    with application.step(f"{connections} connections on the standby") as run:
+        run.cluster.must_sql(run.standby, f"ALTER SYSTEM SET max_connections = {connections}")
+        with faults.shut_down(run.standby):
+            yield run
+
+
 def must_follow_a_higher_limit(application: Application) -> None:
     """One node gets more connections than the other, and is promoted. Its slot is dropped while it restarts."""
     cluster = application.cluster
-    with application.step("a higher limit on the standby") as run:
+    with _standby_rebooted_with(application, 400) as run:
         raised = run.standby
-        cluster.must_sql(raised, "ALTER SYSTEM SET max_connections = 400")
-        with faults.shut_down(raised):
-            drop = "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE NOT active"
-            wait_until(lambda: cluster.sql(run.primary, drop) == "1", 60, "its slot is dropped")
+        drop = "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE NOT active"
+        wait_until(lambda: cluster.sql(run.primary, drop) == "1", 60, "its slot is dropped")
     with application.step("switchover") as run:
         cluster.playbooks.run("switchover")
         wait_until(lambda: cluster.sql(run.primary, "SHOW max_connections") == "400", 240, "the old primary has it too")
@@ -112,11 +121,8 @@ def must_follow_a_higher_limit(application: Application) -> None:
 def must_promote_a_standby_whose_limit_is_too_low(application: Application) -> None:
     """The primary crashes while its standby's replay is paused for a higher max_connections."""
     cluster = application.cluster
-    with application.step("a still higher limit on the standby") as run:
+    with _standby_rebooted_with(application, 450) as run:
         raised = run.standby
-        cluster.must_sql(raised, "ALTER SYSTEM SET max_connections = 450")
-        with faults.shut_down(raised):
-            pass
     with application.step("crash beside a paused standby") as run:
         run.primary.ssh("pgha switchover --yes", timeout=120)
         wait_until(lambda: cluster.sql(run.primary, "SELECT pg_is_wal_replay_paused()") == "t", 30, "its replay pauses")
