@@ -27,7 +27,7 @@ from ...runtime import reserve
 from ..config import Config
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import standby_names
-from ..monitor.sessions import HELPER, HELPER_SECONDS, ROLE
+from ..monitor.sessions import HELPER, HELPER_SECONDS, NEEDS_RESTART, ROLE, NeedsRestartError
 
 SYSTEMCTL = ["sudo", "-n", "/usr/bin/systemctl"]
 POLL_SECONDS = 0.02
@@ -46,7 +46,7 @@ SIGQUIT_SECONDS = 2.0
 END_SECONDS = 5.0
 PROMOTE_SECONDS = 60.0
 NO_SESSION_SECONDS = 5.0
-"""A standby that answers no new connection for this long is promoted without one."""
+"""A standby that answers no new connection for this long, or has no slot for one, is promoted without a session."""
 
 RELOAD = "SELECT pg_reload_conf()"
 RESET = "ALTER SYSTEM RESET synchronous_standby_names"
@@ -57,11 +57,10 @@ POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
 
 
 class LockedOutError(PghaError):
-    """The agent's role cannot log in, or lacks a privilege."""
+    """The agent gets no session, or lacks a privilege.
 
-
-class NoSessionError(PghaError):
-    """New connections wait. A standby keeps the catalog locks of a lost primary until it is promoted."""
+    A standby keeps the catalog locks of a lost primary until it is promoted.
+    """
 
 
 class LocalPostgres:
@@ -91,7 +90,8 @@ class LocalPostgres:
         """Run a verb of the privileged helper."""
         done = self._runner([*HELPER, *arguments], timeout=seconds)
         if done.rc != 0:
-            raise PghaError(f"pgha-agent-hand {' '.join(arguments)} failed.", said=done.stderr or done.stdout)
+            kind = NeedsRestartError if done.rc == NEEDS_RESTART else PghaError
+            raise kind(f"pgha-agent-hand {' '.join(arguments)} failed.", said=done.stderr or done.stdout)
 
     def systemctl(self, *arguments: str) -> Completed:
         """Run systemctl on PostgreSQL's unit."""
@@ -127,10 +127,9 @@ class LocalPostgres:
         with contextlib.closing(self.connect()) as session:
             yield session
 
-    def accepts_connections(self) -> bool:
-        """Return whether PostgreSQL has finished starting."""
-        response = ping_socket(self.settings.instance.socket, ROLE, "postgres", QUERY_SECONDS)
-        return response in (StartupResponse.READY, StartupResponse.REFUSED)
+    def ping(self) -> StartupResponse:
+        """Return how PostgreSQL responds to a login."""
+        return ping_socket(self.settings.instance.socket, ROLE, "postgres", QUERY_SECONDS)
 
     def checkpoint(self) -> None:
         """Run a checkpoint. Errors are ignored, because they only make the shutdown slower."""
@@ -312,24 +311,27 @@ class PostgresAction:
         try:
             self._promote(names)
         except LockedOutError:
-            self._check_preempted()
+            self._promote_by_helper()
+
+    def _promote_by_helper(self) -> None:
+        self._check_preempted()
+        try:
             self._server.run_helper("promote")
-        except NoSessionError:
-            if names:
-                # Without a session, only a start proves that the setting is in effect.
-                self.stop()
-                self._server.run_helper("sync", "on")
-                self.start()
+        except NeedsRestartError:
+            self._check_preempted()
+            self.stop()
+            self._server.run_helper("sync", "on")
+            self.start_primary()
             self._check_preempted()
             self._server.run_helper("promote")
 
-    def _notice_lockout(self, error: PghaError) -> None:
-        """Raise if PostgreSQL accepts connections, but an administrator has locked the agent's role out."""
+    def _notice_lockout(self, error: PghaError) -> bool:
+        """Raise if PostgreSQL has started, and refuses the agent's role. Return whether it has no room for a login."""
         code = code_of(error)
-        if code == INSUFFICIENT_PRIVILEGE or (
-            not code and not is_timeout(error) and self._server.accepts_connections()
-        ):
+        response = None if code or is_timeout(error) else self._server.ping()
+        if code == INSUFFICIENT_PRIVILEGE or response in (StartupResponse.READY, StartupResponse.REFUSED):
             raise LockedOutError(error.message, said=error.said) from error
+        return is_timeout(error) or response in (StartupResponse.FULL, StartupResponse.SILENT)
 
     def _promote(self, names: str) -> None:
         with contextlib.closing(Link(self._server.connect, QUERY_SECONDS)) as session:
@@ -340,11 +342,10 @@ class PostgresAction:
                 try:
                     return bool(session.ask(RECOVERING))
                 except PghaError as error:
-                    self._notice_lockout(error)
-                    if not is_timeout(error):
+                    if not self._notice_lockout(error):
                         answered_at = time.monotonic()
                     elif time.monotonic() - answered_at > NO_SESSION_SECONDS:
-                        raise NoSessionError(error.message, said=error.said) from error
+                        raise LockedOutError(error.message, said=error.said) from error
                 return False
 
             self._until(answers, OPEN_SECONDS, "PostgreSQL accepts connections", CONNECT_RETRY_SECONDS)

@@ -60,7 +60,7 @@ from ...runtime import records
 from ..config import Config
 from ..core.model import Role
 from ..monitor.health_query import standby_names
-from ..monitor.sessions import START_OPTIONS
+from ..monitor.sessions import NEEDS_RESTART, START_OPTIONS, NeedsRestartError
 from ..state_files import load_record
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
@@ -126,7 +126,7 @@ def _promote_by_signal(config: Mapping[str, Any]) -> None:
             names = {"synchronous_standby_names": standby_names(config["peer"])}
             is_set = auto_conf.assigned(text := auto_conf.read(instance.data), names) == text
         if not is_set or file.stat().st_mtime >= processes.started_at() + 1:
-            raise PghaError("PostgreSQL admits no session, and synchronous replication is not proven to be on.")
+            raise NeedsRestartError("PostgreSQL admits no session, and synchronous replication is not proven to be on.")
 
     def promoted() -> bool:
         _must_have_won(config)
@@ -380,5 +380,5 @@ def main() -> int:
         sys.stdout.write(run_verb(sys.argv[1:]) + "\n")
     except (PghaError, OSError) as failed:
         sys.stderr.write(one_line(failed) + "\n")
-        return 1
+        return NEEDS_RESTART if isinstance(failed, NeedsRestartError) else 1
     return 0

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ...common.errors import PghaError
 from ...postgres.instance import Instance
 from ...postgres.local.link import QUERY_SECONDS, Connect, SqlSession, open_session
 
@@ -15,8 +16,14 @@ DATABASE = "pgha"
 HELPER = ["sudo", "-n", "/usr/lib/pgha/pgha-agent-hand"]
 """The command line of :mod:`..actions.privileged_helper`."""
 HELPER_SECONDS = 20.0
+NEEDS_RESTART = 3
+"""The helper's exit status for a :class:`NeedsRestartError`."""
 START_OPTIONS = Path("/run/pgha-start-options")
 """The environment file from which PostgreSQL's unit takes further options of pg_ctlcluster."""
+
+
+class NeedsRestartError(PghaError):
+    """A standby admits no session. In strict mode only a start then proves that its commits will wait."""
 
 
 def connector(instance: Instance) -> Connect:

@@ -6,13 +6,16 @@
 import contextlib
 import functools
 import json
+import signal
 import subprocess
 import sys
+import threading
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import postgres as actions
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import privileged_helper as subject
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.privileged_helper import (
     control,
@@ -31,11 +34,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import acting_as
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProofHolder
 from ansible_collections.pgha.cluster.tests.support.local.locks import catalogs_locked
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
-from tests.support.fakes.server import FakeRunner
+from tests.support.fakes.server import FakeRunner, Settings
 
 FIXTURES = Path(__file__).parents[6] / "tests/fixtures/postgres"
 OFF, ON, SILENT, DONE = Completed(2, "", ""), Completed(0, "", ""), Completed(1, "", "timed out"), Completed(0, "", "")
@@ -311,8 +315,34 @@ def test_it_promotes_only_the_winner_of_the_term(config: dict[str, Any], tmp_pat
         assert shown == "f|pgha_n2|" + '"n2"' * strict
 
 
+def agent_of(server, config, monkeypatch):
+    """Return the agent's actions on a local server. sudo and systemd are replaced, and the helper runs in here."""
+    processes = Processes(server.data)
+    monkeypatch.setattr(actions, "NO_SESSION_SECONDS", 0)
+    monkeypatch.setattr(subject, "read_settings", lambda _path, _kind: config)
+    monkeypatch.setattr(subject, "START_OPTIONS", Path(config["state_directory"], "options"))
+
+    def sudo(argv, **_options):
+        if argv[2].endswith("-hand"):
+            with contextlib.ExitStack() as user:
+                monkeypatch.setattr(subject, "become", lambda name: user.enter_context(acting_as(name)))
+                monkeypatch.setattr(sys, "argv", argv[2:])
+                return Completed(subject.main(), "", "")
+        if argv[3] == "kill":
+            processes.signal_all(signal.Signals[argv[5]])
+        else:
+            server.must("pg_ctl", "start", "--no-wait", "-D", server.data, "-l", server.directory / "again.log")
+        return DONE
+
+    settings = Settings(strict=config["strict"], instance=server.instance)
+    connect = functools.partial(subject.Session, **server.login)
+    local = actions.LocalPostgres(settings, processes, SyncProofHolder(), runner=sudo, connect=connect)
+    monkeypatch.setattr(local, "unit_is_idle", lambda: False)
+    return actions.PostgresAction(local, threading.Event())
+
+
 @pytest.mark.slow_variants
-@pytest.mark.parametrize("strict", [False, True])
+@pytest.mark.parametrize("strict", [True, False])
 def test_it_promotes_a_standby_with_the_catalog_lock_of_a_lost_primary(config, tmp_path, monkeypatch, strict):
     monkeypatch.setattr(subject, "Session", functools.partial(subject.Session, patience=0.3))
     with local_postgres() as primary:
@@ -320,17 +350,13 @@ def test_it_promotes_a_standby_with_the_catalog_lock_of_a_lost_primary(config, t
         config |= {"instance": vars(server.instance), "state_directory": str(tmp_path), "strict": strict}
         with catalogs_locked(primary, "pg_authid", replayed_on=server):
             primary.kill()
-        store_record(tmp_path / "record.json", StateRecord(role=Role.PRIMARY), "")
-        if strict:
-            with pytest.raises(PghaError, match="not proven"):
-                subject.promote(config)
-            server.must("pg_ctl", "stop", "-D", server.data, "-m", "immediate")
-            with acting_as("postgres"):
-                subject.set_synchronous(config, on=True)
-            server.start()
         store_record(tmp_path / "record.json", StateRecord(role=Role.STANDBY), "")
-        with pytest.raises(PghaError, match="has not won"):
+        with pytest.raises(PghaError, match="not proven" if strict else "has not won"):
             subject.promote(config)
         store_record(tmp_path / "record.json", StateRecord(role=Role.PRIMARY), "")
-        subject.promote(config)
+        agent_of(server, config, monkeypatch).promote()
         wait_until(lambda: server.sql("SELECT pg_is_in_recovery()") == "f", 30, "it is promoted")
+        with server.spawn("psql", "-c", "CREATE TABLE t ()") as commit:
+            waits = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+            wait_until(lambda: commit.poll() == 0 or server.sql(waits), 30, "the commit has returned, or waits")
+            assert ("canceling the wait for synchronous replication" in commit.communicate()[1]) is strict

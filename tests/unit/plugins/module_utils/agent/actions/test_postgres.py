@@ -23,6 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import standby_names
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import StartupResponse
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.promotion import PROMOTE
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.slots import SLOT
@@ -363,20 +364,19 @@ def test_the_helper_promotes_when_the_agents_role_is_locked_out(
     monkeypatch: pytest.MonkeyPatch, refused: str, accepts: bool, asked: bool
 ) -> None:
     harness = Harness(HERE)
-    monkeypatch.setattr(harness.server, "accepts_connections", lambda: accepts)
+    monkeypatch.setattr(harness.server, "ping", lambda: StartupResponse.READY if accepts else StartupResponse.STARTING)
     harness.recovering, harness.refused = True, {refused: refusal("42501" if refused == PROMOTE else "")}
     with contextlib.nullcontext() if asked else pytest.raises(PghaError, match="accepts connections"):
         harness.effect.promote()
     assert (f"{HELPER} promote" in harness.runner.ran) is asked
 
 
-@pytest.mark.parametrize("strict", [False, True])
-def test_the_helper_promotes_a_standby_that_admits_no_session(strict: bool) -> None:
-    harness = Harness(HERE, strict=strict)
-    harness.refused = {RECOVERING: silence()}
-    harness.runner.then = lambda command: setattr(
-        harness.processes, "postmasters", [None if "kill" in command else ANOTHER]
-    )
+@pytest.mark.parametrize("error", [silence(), refusal(None, "too many clients")])
+def test_the_helper_promotes_a_standby_that_admits_no_session(
+    monkeypatch: pytest.MonkeyPatch, error: PghaError
+) -> None:
+    harness = Harness(HERE)
+    monkeypatch.setattr(harness.server, "ping", lambda: StartupResponse.FULL)
+    harness.refused = {RECOVERING: error}
     harness.effect.promote()
-    restart = [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}", f"{HELPER} sync on", f"{SYSTEMCTL} start --no-block {UNIT}"]
-    assert harness.runner.ran == [*(restart if strict else []), f"{HELPER} promote"]
+    assert harness.runner.ran == [f"{HELPER} promote"]
