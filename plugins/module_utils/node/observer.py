@@ -44,7 +44,7 @@ from .rehearsal.watch import RehearsalWatch
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
 from .senders import SenderRoom
-from .state import site_view, vitals
+from .state import site_view, snapshot, vitals
 from .state.ailments import Ailments
 from .state.replay import ReplayRate
 from .state.service import UNITS, PostgresProbe, UnitProbe
@@ -128,7 +128,10 @@ class Observer:
         self._memory = self._saved = json.dumps(vars(self._detector.memory))
         self._of_manager, self._of_service, self._of_chores = Poll(), Poll(), Poll()
         self._view, self._situation, self._seen = ManagerView(), plan.Situation(), ServiceView()
-        self._changed_at = self._reshaped_at = self._stepped_at = self._resumed_at = clock()
+        self._changed_at = self._reshaped_at = self._stepped_at = self._resumed_at = self._responded_at = clock()
+        # A lock may keep this process out from its start.
+        before = snapshot.read(clock(), run_directory / "state.json")
+        self._last_role, self._last_lag = "", before.routed_lag_bytes if before else None
         self._launched_at = -math.inf
         self._logged = ErrorLog(LOG)
         self._was_primary = self._stopping = False
@@ -185,6 +188,11 @@ class Observer:
         seen = seen if seen.state in (PRIMARY, STANDBY) else ServiceView(UNRESPONSIVE)
         with self._logged("PostgreSQL"):
             seen, poll.answered, poll.unanswered = self._service.read(list(self._view.members)), began, False
+        failed = self._service if poll.unanswered and isinstance(self._service, PostgresProbe) else None
+        self._last_role = failed.role if failed else seen.state
+        self._last_lag = self._last_lag if poll.unanswered else seen.lag_bytes
+        if not poll.unanswered or (failed and failed.kept_out):
+            self._responded_at = began
         if reshaped := _shape(seen) != _shape(self._seen):
             self._changed_at = self._reshaped_at = self._clock()
         new_second, self._seen, poll.asked = began // POLL_SECONDS != poll.asked // POLL_SECONDS, seen, began
@@ -396,8 +404,8 @@ class Observer:
 
     def _presumed_role(self, view: ManagerView, now: float) -> str:
         """A late poll closes no route (S11): the cluster manager replaces a sick primary. A standby gets as long."""
-        patient = view.role == PRIMARY or now - self._of_service.answered < hang_seconds(self._config.tolerance)
-        return view.role if patient and view.role == self._seen.state else ""
+        patient = view.role == PRIMARY or now - self._responded_at < hang_seconds(self._config.tolerance)
+        return view.role if patient and view.role == self._last_role else ""
 
     def step(self) -> None:
         """Publish what the workers have found, and report its events."""
@@ -439,6 +447,7 @@ class Observer:
             ),
             unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
             presumed_role=self._presumed_role(view, now) if seen.state == UNRESPONSIVE else "",
+            last_lag_bytes=self._last_lag,
             valid_until=now + POLL_SECONDS + config.tolerance,
         )
         self._state = state = self._judged(state, view, obstacles)

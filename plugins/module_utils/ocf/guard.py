@@ -223,7 +223,9 @@ class Guard:
             self._reports.read(settled=self._settled and not promotion, forced=refreshed)
         leased = self._settings.policy.uses_lease and not self._leads and self._lease.renew()
         candidate_for = max(now - promotion.began, 0) if promotion else None
-        return self._node.observe(self._reports.others(), self._cib.membership, candidate_for, leased=leased)
+        o = self._node.observe(self._reports.others(), self._cib.membership, candidate_for, leased=leased)
+        self.sickness.look_for_lock(self._node)
+        return o
 
     def _step_node(self, refreshing: list[socket.socket]) -> None:
         promotion, now, wait_for = self._promotion, self._clock(), self._loop.wait_for

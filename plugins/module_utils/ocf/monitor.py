@@ -18,6 +18,7 @@ from ..postgres import pgdata
 from ..postgres.instance import Instance
 from ..postgres.local import promotion
 from ..postgres.local.link import QUERY_SECONDS, SqlSession, open_session
+from ..postgres.local.locks import LoginLockedError, noticing_locks
 from ..postgres.local.poll import Poller, Row
 from ..postgres.local.processes import Processes
 from ..postgres.local.sync_proof import has_reloaded
@@ -28,7 +29,11 @@ from .settings import Settings
 
 
 class Monitor:
-    """Queries one PostgreSQL."""
+    """Queries one PostgreSQL.
+
+    :ivar connect: opens a session.
+    :ivar locked: a lock has kept the last poll out.
+    """
 
     def __init__(
         self, settings: Settings, instance: Instance, runner: Runner, clock: Callable[[], float] = time.monotonic
@@ -36,22 +41,31 @@ class Monitor:
         self._settings, self._instance, self._clock = settings, instance, clock
         self._tools = as_user(runner, instance.owner)
         self.processes = Processes(instance.data)
-        self.link = Poller(self.connect)
+        self.connect = noticing_locks(self._connect, self.processes, instance.socket)
+        self.link, self.locked = Poller(self.connect), False
         self.close = self.link.close
         self._scanned: tuple[object, float, wal_extent.Extent | None] = (None, 0.0, None)
 
-    def connect(self, options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
-        """Open a session."""
+    def _connect(self, options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
         login = {**self._instance.owner_login(), "application_name": "pgha-guard"}
         return open_session({**login, "patience": patience, "options": options})
 
     def row(self) -> Row | None:
         """Return the state; None while PostgreSQL starts, stops or hangs."""
-        with contextlib.suppress(PghaError):
+        row, locked = None, False
+        try:
             if self.processes.status() == "ready":
-                return self.link.poll()
-            self.close()
-        return None
+                row = self.link.poll()
+            else:
+                self.close()
+        except PghaError as error:
+            locked = isinstance(error, LoginLockedError)
+        self.locked = locked
+        return row
+
+    def receives_unseen(self) -> bool:
+        """For a standby whose poll has failed: return whether it is open, and has a WAL receiver."""
+        return self.processes.status() == "ready" and self.processes.has_receiver()
 
     def checkpointer_has_reloaded(self) -> bool:
         """Return whether that is proven."""

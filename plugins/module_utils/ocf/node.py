@@ -156,6 +156,9 @@ class Node:
             self._streamed_at = now
             if before and before.received != row.received:
                 self._advanced_at = now
+        elif row is None and state is Postgres.STANDBY and self.monitor.receives_unseen():
+            # A failed poll moves no read VIP (S7). The primary drops a standby that does not keep up.
+            self._streamed_at = now
         o = Observation(
             self._policy,
             Report(self._settings.name, record, state, token, candidate_for is not None),

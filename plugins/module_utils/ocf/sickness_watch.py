@@ -66,6 +66,11 @@ class SicknessWatch:
         """Take the main loop's last observation."""
         self._seen = node, o, self._clock()
 
+    def look_for_lock(self, node: Node) -> None:
+        """Call this from the worker that has just polled, because it uses that session."""
+        if node.row and node.row.recovering:
+            self._upstream.look_for_lock(node.monitor.link)
+
     def _probe(self) -> None:
         if self._seen and (name := self._seen[1].config.primary) in self._settings.peers:
             commit_on(login(self._settings, self._seen[0].instance, name))
@@ -79,9 +84,11 @@ class SicknessWatch:
             sound=disk_probe.are_sound(disks),
             current=self._clock() - seen_at < CURRENT_SECONDS,
             silent=node.monitor.link.silent,
+            locked=node.monitor.locked,
             others={other.name: other for other in said if other.name != o.name},
         )
-        received = row.flushed if (row := node.row) and not leads and is_fit(o, signs) else None
+        probes = not leads and is_fit(o, signs) and not signs.others.get(o.config.primary, Condition()).locked
+        received = row.flushed if (row := node.row) and probes else None
         return replace(signs, upstream_hangs_for=self._upstream.observe(received))
 
     def judge(self) -> float:

@@ -7,7 +7,7 @@ import contextlib
 from collections.abc import Iterator
 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import CATALOG_LOCKS
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.locks import CATALOG_LOCKS
 
 from ..servers.lab import wait_until
 from .postgres import LocalPostgres

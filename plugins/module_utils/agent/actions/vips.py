@@ -24,14 +24,14 @@ READS_BEST, READS, READS_NOT = 100, 50, -100
 
 
 def _is_reader(o: Observation) -> bool:
-    return o.postgres is Postgres.STANDBY and serves_reads(o)
+    return o.postgres is Postgres.STANDBY and (o.streaming or o.fresh) and serves_reads(o)
 
 
 def _stay_as_they_are(o: Observation) -> frozenset[str]:
-    """Return the kinds of VIP that a late poll must neither remove nor add (S7)."""
+    """Return the kinds of VIP that a late poll or heartbeat must neither remove nor add (S7)."""
     if o.late and serves_writes(o):
         return frozenset({"write", "read"})
-    return frozenset({"read"} if o.late and serves_reads(o) else ())
+    return frozenset({"read"} if serves_reads(o) and not _is_reader(o) else ())
 
 
 def track_values(o: Observation) -> dict[str, int]:
@@ -49,7 +49,9 @@ def track_values(o: Observation) -> dict[str, int]:
 
 
 def _peer_has_read_vip(o: Observation) -> bool:
-    return o.fresh and o.peer_state is not None and o.peer_state.serves_reads
+    """A silent standby keeps it for the failure tolerance, unless it is dropped sooner because it is off."""
+    may_be_stalled = o.record.sync_required and o.silent_for <= o.timing.primary_timeout
+    return (o.fresh or may_be_stalled) and o.peer_state is not None and o.peer_state.serves_reads
 
 
 def _peer_reads(o: Observation) -> bool:

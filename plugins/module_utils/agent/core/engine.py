@@ -377,5 +377,6 @@ class Engine:
             orphaned=snapshot.orphaned,
             late=snapshot.late,
             was_standby=snapshot.was_standby,
+            connected=snapshot.connected,
             orphaned_for=self._orphaned_for(snapshot, now),
         )

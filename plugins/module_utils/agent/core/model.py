@@ -295,6 +295,7 @@ class Snapshot:
     orphaned: bool = False
     late: bool = False
     was_standby: bool = False
+    connected: bool = False
 
 
 @dataclass(frozen=True)
@@ -337,6 +338,7 @@ class Observation:
     :ivar orphaned_for: for how long PostgreSQL has not run as the primary since then.
     :ivar late: the state is unknown only because the poll has failed: the postmaster runs, and is not stopping.
     :ivar was_standby: the poll is late, and the last one that succeeded found a standby.
+    :ivar connected: on a standby: its WAL receiver is connected, whether or not WAL arrives.
     """
 
     strict: bool
@@ -379,6 +381,7 @@ class Observation:
     orphaned_for: float = 0.0
     late: bool = False
     was_standby: bool = False
+    connected: bool = False
     timing: Timing = field(default_factory=Timing)
 
     def is_sick(self, within: float = 0.0) -> bool:

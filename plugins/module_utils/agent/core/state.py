@@ -97,12 +97,26 @@ def serves_writes(o: Observation) -> bool:
     return holds_write_vip(replace(o, postgres=Postgres.PRIMARY) if presumed else o)
 
 
+def _is_awaited(o: Observation) -> bool:
+    """Return whether commits wait for this standby. That outlasts its admission, which a short stall ends."""
+    peer = o.peer_state
+    waits = peer is not None and peer.role is Role.PRIMARY and peer.term == o.record.term and peer.sync_required
+    return o.record.role is Role.STANDBY and (o.may_take_over or waits)
+
+
 def serves_reads(o: Observation) -> bool:
     """Return whether this node is a standby for its clients.
 
-    An idle primary sends no WAL while its write probe is late. It revokes the admission if the stream has stopped.
+    An idle primary sends no WAL while its write probe is late or its agent is down, so the lack of WAL is no evidence.
     """
-    admitted = o.record.role is Role.STANDBY and o.may_take_over
-    if o.postgres is Postgres.STANDBY:
-        return o.streaming or (admitted and o.fresh)
-    return admitted and is_only_slow(o)
+    if o.postgres is not Postgres.STANDBY:
+        return _is_awaited(o) and is_only_slow(o)
+    if o.streaming or not _is_awaited(o):
+        return o.streaming
+    tolerance = o.timing.sync_standby_timeout
+    if o.peer_state is None or not o.fresh:
+        # The primary takes the read VIP only after primary_timeout, which is longer.
+        return o.silent_for <= min(tolerance, o.timing.standby_timeout) or (o.connected and o.answers)
+    # A primary whose own poll is late grants no admission.
+    unjudged = o.connected and o.peer_state.postgres is not Postgres.PRIMARY
+    return o.may_take_over or unjudged or o.not_streaming_for <= tolerance

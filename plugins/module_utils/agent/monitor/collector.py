@@ -11,7 +11,7 @@ from typing import Any
 
 from ...postgres.local.disk_probe import are_sound
 from ..core.model import Observation, Postgres, Snapshot
-from .postgres_monitor import NOT_POLLED, PostgresMonitor
+from .postgres_monitor import PostgresMonitor
 from .probes import Probes
 
 
@@ -69,7 +69,8 @@ class StateCollector:
                 # The handover waits until the last WAL is known to have arrived.
                 self.monitor.poll_now()
         self.probes.run_once()
-        local, sound = self.monitor.local, are_sound(self.monitor.disks)
+        # In this order, because the first poll may finish in between.
+        polled, local, sound = self.monitor.polled, self.monitor.local, are_sound(self.monitor.disks)
         able = last is not None and last.may_take_over and sound and local.postgres is Postgres.STANDBY
         paused = last is not None and (last.paused or (last.peer_state is not None and last.peer_state.paused))
         return Snapshot(
@@ -85,7 +86,7 @@ class StateCollector:
             ran_as_primary=local.ran_as_primary,
             answers=self.probes.answers,
             witness=self.probes.witness,
-            polled=local is not NOT_POLLED,
+            polled=polled,
             stalled_for=local.stalled_for,
             problem="" if local.healthy else local.problem,
             disk_trouble=not sound,
@@ -94,6 +95,7 @@ class StateCollector:
             orphaned=local.orphaned,
             late=local.late,
             was_standby=local.was_standby,
+            connected=local.connected,
         )
 
     def facts(self) -> dict[str, Any]:

@@ -45,6 +45,7 @@ class LocalState:
     orphaned: bool = False
     late: bool = False
     was_standby: bool = False
+    connected: bool = False
 
 
 class Progress:
@@ -108,4 +109,5 @@ def of_standby(row: Row, progress: Progress, now: float) -> LocalState:
         streaming=row.streaming and arrives,
         received=row.flushed,
         behind=row.flushed - row.position,
+        connected=row.streaming,
     )

@@ -18,6 +18,7 @@ from ...common.runner import Runner
 from ...postgres.local import disk_probe, slots
 from ...postgres.local.backlog import Backlog
 from ...postgres.local.link import QUERY_SECONDS, Connect
+from ...postgres.local.locks import LoginLockedError, noticing_locks
 from ...postgres.local.ping import StartupResponse, ping_socket
 from ...postgres.local.poll import Poller
 from ...postgres.local.processes import SUBSCRIBES, ExitWatcher, Postmaster, Processes
@@ -44,6 +45,8 @@ CONTROL_DATA_SECONDS = 30.0
 """The control data of a stopped PostgreSQL is read again after this long, because a rebuild changes it."""
 # STARTING triggers no action. UNKNOWN would make a freshly started agent stop a PostgreSQL that is not running.
 NOT_POLLED = LocalState(Postgres.STARTING, problem="PostgreSQL has not been polled yet")
+FIRST_POLL = replace(NOT_POLLED, late=True)
+"""A postmaster runs. A lock can delay the first answer, and the health endpoints must not close a route meanwhile."""
 POLL_HANGS = LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
 
 
@@ -95,6 +98,7 @@ class PostgresMonitor:
         slow_seconds: float = Timing.slow_write_timeout,
     ) -> None:
         self._config, self._peer, self._processes, self._sync_proof = config, names[1], processes, sync_proof
+        connect = noticing_locks(connect, processes, config.instance.socket)
         self._runner, self._link, self._wake, self._clock = runner, Poller(connect), wake, clock
         self._write_probe = WriteProbe(
             (PROBE_QUERY, names[:1]),
@@ -139,6 +143,12 @@ class PostgresMonitor:
         return done.stdout
 
     @property
+    def polled(self) -> bool:
+        """Whether the first poll has finished, or is known to hang."""
+        at, local = self._latest
+        return local not in (NOT_POLLED, FIRST_POLL) or self._clock() - at > STALE_SECONDS
+
+    @property
     def local(self) -> LocalState:
         """The current state."""
         at, local = self._latest
@@ -169,6 +179,9 @@ class PostgresMonitor:
     def run_once(self) -> float:
         """Poll once, and return the seconds until the next poll."""
         postmaster, pause = self._exit_watcher.postmaster(self._processes), PERIOD_SECONDS
+        if postmaster and self._latest[1] is NOT_POLLED:
+            self._latest = (self._latest[0], FIRST_POLL)
+            self._wake()
         try:
             local, pause = (self._running(postmaster), PERIOD_SECONDS) if postmaster else self._not_running()
         except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
@@ -191,6 +204,8 @@ class PostgresMonitor:
             return LocalState(Postgres.STARTING, problem="this node belongs to a standby cluster")
         try:
             row = self._link.poll()
+        except LoginLockedError as locked:
+            return of_startup_response(StartupResponse.REFUSED, locked.message)
         except PghaError as silent:
             message = silent.said or silent.message
             return of_startup_response(
@@ -198,6 +213,7 @@ class PostgresMonitor:
             )
         now = self._clock()
         if row.recovering:
+            self.upstream.look_for_lock(self._link)
             return of_standby(row, self._progress, now)
         if self.peer_is_standby:
             with contextlib.suppress(PghaError):

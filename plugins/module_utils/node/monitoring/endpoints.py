@@ -83,5 +83,5 @@ def respond(method: str, target: str, state: Snapshot | None, *, with_metrics: b
     passes = CHECKS[path](state)
     if limits and state.routed_role == STANDBY:
         # A standby that does not stream cannot know its lag.
-        passes = passes and state.service.lag_bytes is not None and state.service.lag_bytes <= min(limits)
+        passes = passes and state.routed_lag_bytes is not None and state.routed_lag_bytes <= min(limits)
     return Response(HTTPStatus.OK if passes else HTTPStatus.SERVICE_UNAVAILABLE, state.report_line)

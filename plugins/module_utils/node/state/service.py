@@ -10,7 +10,8 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...postgres.gateway import SUPERUSER
-from ...postgres.local.link import QUERY_SECONDS, open_session
+from ...postgres.local.link import QUERY_SECONDS, is_timeout, open_session
+from ...postgres.local.locks import noticing_locks
 from ...postgres.local.poll import Poller, Row
 from ...postgres.local.processes import Processes
 from ...postgres.model import Lsn
@@ -25,6 +26,8 @@ class PostgresProbe:
 
     :param owner: the operating system user to connect as; empty for the current one.
     :ivar row: the result of the last successful poll.
+    :ivar role: the role that the data directory showed at the last failed one.
+    :ivar kept_out: that one has met a refusal or a lock, which is no hang, on a standby that has a WAL receiver.
     """
 
     def __init__(self, config: NodeConfig, owner: str = SUPERUSER) -> None:
@@ -34,7 +37,9 @@ class PostgresProbe:
         )
         self._signal, self._pid_file = str(data / "standby.signal"), str(data / "postmaster.pid")
         self.processes = Processes(data)
-        self.link = Poller(lambda: open_session({**login, "application_name": "pgha-observer"}))
+        login["application_name"] = "pgha-observer"
+        self.link = Poller(noticing_locks(lambda: open_session(login), self.processes, config.instance.socket))
+        self.role, self.kept_out = "", False
         self.close, self.ask = self.link.close, self.link.ask
         self.row: Row | None = None
 
@@ -64,9 +69,11 @@ class PostgresProbe:
                 return ServiceView(state)
             self.row = self.link.poll()
             return _view(self.row, nodes)
-        except PghaError:
+        except PghaError as error:
             if state := self._without_connection():
                 return ServiceView(state)
+            self.role = STANDBY if self.processes.is_standby() else PRIMARY
+            self.kept_out = not is_timeout(error) and self.processes.has_receiver()
             raise
 
 

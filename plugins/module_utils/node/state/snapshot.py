@@ -116,6 +116,7 @@ class Snapshot:
     :ivar unmanaged: the service runs on, while the cluster manager was stopped in maintenance mode.
     :ivar state: with ``redundant`` and ``findings`` the verdict, as in the status JSON; empty from release 0.4.0.
     :ivar presumed_role: the role that the cluster manager still gives to a service that has stopped responding.
+    :ivar last_lag_bytes: the lag of a standby at the last poll that it has answered.
     """
 
     cluster: str
@@ -133,6 +134,7 @@ class Snapshot:
     state: str = ""
     findings: list[dict[str, str]] = field(default_factory=list)
     presumed_role: str = ""
+    last_lag_bytes: int | None = None
 
     @property
     def role(self) -> str:
@@ -143,6 +145,11 @@ class Snapshot:
     def routed_role(self) -> str:
         """The role for load balancers, which close the sessions of a node that loses it."""
         return self.role or self.presumed_role
+
+    @property
+    def routed_lag_bytes(self) -> int | None:
+        """The lag of this standby for load balancers; None if it does not stream."""
+        return self.last_lag_bytes if self.presumed_role else self.service.lag_bytes
 
     @property
     def synchronous(self) -> bool:
@@ -168,7 +175,7 @@ class Snapshot:
     def report(self) -> dict[str, Any]:
         """Return the public JSON of ``/status`` and ``pgha status --json``."""
         data = json.loads(self.as_json())
-        del data["valid_until"], data["presumed_role"], data["manager"]["planned"]
+        del data["valid_until"], data["presumed_role"], data["last_lag_bytes"], data["manager"]["planned"]
         return {"stale": False, "role": self.role or None, **data}
 
 

@@ -32,12 +32,14 @@ class Condition:
     :ivar fit: it is well, and is the primary or could become it.
     :ivar stalled: its PostgreSQL makes no progress, but can be killed.
     :ivar hung: why it asks to be fenced.
+    :ivar locked: a lock keeps new sessions out, and so also the probe of a standby.
     """
 
     name: str = ""
     fit: bool = False
     stalled: bool = False
     hung: str = ""
+    locked: bool = False
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,7 @@ class Signs:
     :ivar sound: no disk is stalled, and none of PostgreSQL fails.
     :ivar current: the observation is recent.
     :ivar silent: PostgreSQL does not answer the poll.
+    :ivar locked: a lock keeps the poll out.
     """
 
     disks: WriteResult = WORKS
@@ -54,6 +57,7 @@ class Signs:
     sound: bool = True
     current: bool = True
     silent: bool = False
+    locked: bool = False
     upstream_hangs_for: float = 0.0
     others: Mapping[str, Condition] = field(default_factory=dict)
 
@@ -117,7 +121,8 @@ class Triage:
         blocking = primary.blocking(o) if fit else []
         if track("blocked", bool(blocking), now) > max(o.policy.tolerance, GAP_SECONDS):
             fence[blocking[0]] = "commits wait for it, and it neither streams nor lets itself be dropped"
-        return Verdict(Condition(o.name, fit, killable, failure if signs.disks.slow else ""), failure, fence)
+        hung = failure if signs.disks.slow else ""
+        return Verdict(Condition(o.name, fit, killable, hung, signs.locked), failure, fence)
 
     def _of_standby(self, o: Observation, signs: Signs, now: float) -> Verdict:
         track, fit, theirs = self._durations.track, is_fit(o, signs), signs.others.get(o.config.primary, Condition())

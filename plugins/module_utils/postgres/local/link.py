@@ -72,8 +72,13 @@ def is_timeout(error: PghaError) -> bool:
     return error.__cause__ is None
 
 
+def leaves_session_open(error: PghaError) -> bool:
+    """Return whether a lock or a lack of resources has failed a statement. Either may keep a new session out."""
+    return code_of(error) == LOCKED or code_of(error).startswith("53")
+
+
 class Link:
-    """A connection that is opened when it is needed, and again after any error but a lock timeout.
+    """A connection that is opened when it is needed, and again after an error.
 
     :ivar silent: the last query has timed out. An error is an answer.
     """
@@ -95,8 +100,7 @@ class Link:
             self.session = self.session or self._connect()
             rows = self.session.ask(statement, values, seconds=seconds or self._seconds)
         except PghaError as failed:
-            # The lock may keep a new session out.
-            if code_of(failed) != LOCKED:
+            if not leaves_session_open(failed):
                 self.close()
             self.silent = is_timeout(failed)
             raise

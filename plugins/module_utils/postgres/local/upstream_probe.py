@@ -13,7 +13,8 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...runtime.loop import Worker
-from .link import QUERY_SECONDS, open_session
+from .link import QUERY_SECONDS, SqlSession, open_session
+from .locks import catalog_is_locked
 from .ping import Answer, ping_tcp
 from .write_probe import OPTIONS, PLAIN_QUERY
 
@@ -44,8 +45,12 @@ class UpstreamWatch:
         self._probe, self._seconds, self._clock = probe, seconds, clock
         self._received: int | None = None
         self._advanced_at = self._observed_at = clock()
-        self._asked_at = math.inf
+        self._asked_at, self._locked = math.inf, False
         self.worker = Worker("upstream", self._step)
+
+    def look_for_lock(self, standby: SqlSession) -> None:
+        """Call this after each poll of the standby. A catalog lock of the primary makes the probe's login wait."""
+        self._locked = self._asked_at < math.inf and catalog_is_locked(standby)
 
     def observe(self, received: int | None) -> float:
         """Return for how long the primary is known to have made no progress.
@@ -53,7 +58,7 @@ class UpstreamWatch:
         :param received: this standby's WAL position; None while it is unwell itself, or could not take over.
         """
         now = self._clock()
-        if received is None or received != self._received or now - self._observed_at > GAP_SECONDS:
+        if received is None or self._locked or received != self._received or now - self._observed_at > GAP_SECONDS:
             self._received, self._advanced_at = received, now
         self._observed_at = now
         if self._is_due():

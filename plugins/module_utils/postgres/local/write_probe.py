@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ...common.errors import PghaError
 from ...runtime.loop import Worker
-from .link import LOCKED, QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout
+from .link import LOCKED, QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout, leaves_session_open
 
 PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
 """Extends a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
@@ -28,8 +28,8 @@ MAX_PATIENCE_SECONDS = 300.0
 RECONNECT_SECONDS = 4.5
 LOCK_MILLISECONDS = 1000
 LATE_SECONDS = 2.5
-HARMLESS = (LOCKED, "40P01", "53000", "53200")
-"""A lock, a deadlock, and the lack of what clients can use up: open files, memory and the lock table."""
+HARMLESS = (LOCKED, "40P01", "53000", "53200", "54000")
+"""A lock, a deadlock, and the lack of what clients can use up: open files, memory, the lock table, transaction IDs."""
 OPTIONS = " ".join(
     f"-c {setting}"
     for setting in (
@@ -38,8 +38,6 @@ OPTIONS = " ".join(
         "default_transaction_read_only=off",
     )
 )
-CATALOG_LOCKS = "SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation < 16384"
-"""Such a lock, as of VACUUM FULL, blocks new connections before any timeout of theirs applies."""
 
 
 @dataclass(frozen=True)
@@ -86,7 +84,7 @@ class WriteProbe:
     """Runs the write probe while this node is primary.
 
     :param query: a statement that returns one row for each error, and its values.
-    :param connect: opens a session, given its ``options`` and ``patience``.
+    :param connect: opens a session, given its ``options`` and ``patience``; see :func:`.locks.noticing_locks`.
     :param is_primary: returns whether to probe now.
     :param changed: called when the health changes.
     :param slow_seconds: for how long a primary may be slow.
@@ -157,27 +155,19 @@ class WriteProbe:
             result = of_rows(session.ask(*self._query, seconds=self._patience))
         except PghaError as error:
             result = of_error(error, self._last)
-            if code_of(error) != LOCKED:
+            if not leaves_session_open(error):
                 self._drop()
         if result.answered:
             self._committing_since = math.inf
         return result
 
-    def _catalog_is_locked(self) -> bool:
-        try:
-            return self._session is not None and bool(self._session.ask(CATALOG_LOCKS, seconds=QUERY_SECONDS))
-        except PghaError as error:
-            return code_of(error) == LOCKED
-
     def _open(self) -> SqlSession:
-        """Return a new session, or the old one while a lock keeps new ones out."""
+        """Return a new session. The first attempt is short, because only its end shows a lock as the cause."""
         try:
             return self._connect(options=OPTIONS, patience=QUERY_SECONDS)
         except PghaError as error:
             if not is_timeout(error):
                 raise
-        if self._session is not None and self._catalog_is_locked():
-            return self._session
         return self._connect(options=OPTIONS, patience=self._patience)
 
     def _renewed(self) -> SqlSession:
@@ -190,7 +180,7 @@ class WriteProbe:
         except PghaError as refused:
             if is_timeout(refused):
                 raise
-            # The server refused the connection, for example for lack of slots. The old session still works.
+            # A lock or the lack of slots keeps new sessions out. The old one still works.
             self._connecting_since = math.inf
             if self._session is None:
                 raise

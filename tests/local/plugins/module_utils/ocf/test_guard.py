@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken, sickness_watch
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.conf_files import ConfFiles
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election, sickness
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide import Upstream
@@ -24,8 +24,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Mo
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import write_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
 from ansible_collections.pgha.cluster.tests.support.local.disks import fill, small_disk
+from ansible_collections.pgha.cluster.tests.support.local.locks import catalogs_locked
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -318,6 +320,29 @@ def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair
     os.kill(pid, signal.SIGCONT)
     pair.until(lambda: watch.judge() and not hangs.exists(), "it commits again")
     probe.worker.stop()
+
+
+def test_guards_that_restart_during_a_catalog_lock_fail_no_node_and_move_no_vip(pair, monkeypatch):
+    monkeypatch.setattr(sickness, "GAP_SECONDS", math.inf)
+    monkeypatch.setattr(sickness_watch, "CURRENT_SECONDS", math.inf)
+    monkeypatch.setattr(write_probe, "QUERY_SECONDS", 0.3)
+    monkeypatch.setattr(Monitor._connect, "__defaults__", ("", 0.3))
+    monkeypatch.setattr(guard, "QUIET_SECONDS", 0)
+    pair.until(lambda: pair.attributes["n2", "postgresql-status"] == "HS:sync", "the standby serves reads")
+    before = dict(pair.attributes)
+    with catalogs_locked(pair.servers["n1"], "pg_authid", replayed_on=pair.servers["n2"]):
+        pair.guards = {name: pair.guard(name) for name in NAMES}
+        for pair.skipped in (0, 100):
+            for one in pair.guards.values():
+                one.step()
+                one._node.write_probe._clock = one._clock
+                one._node.write_probe.run_once()
+                one.sickness.judge()
+        verdicts = [one.sickness._verdict for one in pair.guards.values()]
+        assert [(verdict.failure, verdict.fence) for verdict in verdicts] == [("", {})] * 2
+        assert verdicts[0].own.locked
+        assert pair.attributes == before
+        assert [pair.resource(name).monitor(probe=False).name for name in NAMES] == ["PROMOTED", "SUCCESS"]
 
 
 def test_a_smart_shutdown_fails_the_monitor(pair):

@@ -108,7 +108,7 @@ def test_a_standby_that_does_not_respond_keeps_its_route_for_as_long_as_a_primar
     node.manager.answer, node.service.answer = (STANDBY.manager, plan.Situation()), STANDBY.service
     node.after(30)
     node.service.answer = None
-    assert (routes(node.after(12)), routes(node.after(4))) == (["/replica"], [])
+    assert (routes(node.after(12)), routes(node.after(4))) == (["/replica", "/replica?lag=1GB"], [])
 
 
 def test_the_primary_notices_the_loss_of_its_standby_before_the_cluster_manager(node):

@@ -39,10 +39,13 @@ def test_clients_that_fill_the_lock_table_and_every_slot_make_no_primary_sick():
         assert probe.run_once().works
         with Session(**server.login) as client, poller_of(server) as poller:
             assert not poller.poll().recovering
+            session = poller.session
             with pytest.raises(PghaError, check=lambda error: "out of shared memory" in error.said):
                 client.ask("SELECT count(pg_advisory_lock(n)) FROM generate_series(1, 1000000) AS n", seconds=60)
             with contextlib.suppress(PghaError):
                 client.ask("SELECT count(pg_advisory_lock(-n)) FROM generate_series(1, 10) AS n")
             result = probe.run_once()
             assert (result.works, "out of shared memory" in result.message) == (True, True)
-            assert not poller.poll().recovering
+            with pytest.raises(PghaError, check=lambda error: "out of shared memory" in error.said):
+                poller.ask("SELECT FROM pg_roles")
+            assert not poller.poll().recovering and poller.session is session

@@ -158,6 +158,37 @@ def test_the_read_vip_stays_with_an_admitted_standby_that_is_slow_or_gets_no_wal
     assert vips_to_keep(replace(SLOW_PRIMARY, peer_state=READER)) == {"write"}
 
 
+WAITING = replace(PRIMARY, term=3, sync_required=True)
+IDLE = observed(Postgres.STANDBY, record=ADMITTED, peer_state=WAITING, connected=True, not_streaming_for=60.0)
+REVOKED = replace(IDLE, record=replace(ADMITTED, eligible=False))
+
+
+@pytest.mark.parametrize(
+    ("o", "has"),
+    [
+        pytest.param(replace(IDLE, silent_for=5.0), "keeps", id="no heartbeat, within the tolerance"),
+        pytest.param(replace(IDLE, silent_for=5.6), "", id="no sign of the primary"),
+        pytest.param(replace(IDLE, silent_for=60.0, answers=True), "keeps", id="only its agent is down"),
+        pytest.param(replace(IDLE, silent_for=60.0, answers=True, connected=False), "", id="and the stream"),
+        pytest.param(replace(REVOKED, not_streaming_for=5.0), "holds", id="a stalled stream"),
+        pytest.param(REVOKED, "", id="a stopped stream"),
+        pytest.param(replace(REVOKED, not_streaming_for=1.0, peer_state=replace(PRIMARY, term=3)), "", id="dropped"),
+        pytest.param(replace(REVOKED, peer_state=replace(WAITING, postgres=Postgres.UNKNOWN)), "holds", id="no poll"),
+        pytest.param(replace(REVOKED, postgres=Postgres.UNKNOWN, **LATE), "keeps", id="no poll here"),
+    ],
+)
+def test_a_standby_that_gets_no_wal_loses_the_read_vip_only_with_evidence(o: Observation, has: str) -> None:
+    assert ("read" in vips_to_hold(o), "read" in vips_to_keep(o)) == (has == "holds", has == "keeps")
+    assert track_values(o).get("read") == {"holds": 100, "keeps": None, "": -100}[has]
+
+
+def test_the_primary_takes_the_read_vip_of_a_silent_standby_after_the_tolerance_or_once_it_is_dropped() -> None:
+    o = observed(record=StateRecord(3, Role.PRIMARY, "b", sync_required=True), peer_state=READER, silent_for=6.0)
+    assert vips_to_hold(o) == {"write"}
+    for lost in (replace(o, silent_for=7.0), replace(o, record=replace(o.record, sync_required=False))):
+        assert vips_to_hold(lost) == {"write", "read"}
+
+
 def test_the_primary_does_not_take_the_read_vip_when_only_the_agent_of_its_standby_restarts() -> None:
     """Until its first poll, that agent reports PostgreSQL as starting."""
     synchronous = StateRecord(3, Role.PRIMARY, "b", sync_required=True)

@@ -30,6 +30,7 @@ from tests.support.fakes.server import FakeSession, refusal, silence
         ([("extra", "42501", "read-only file system")], False),
         ([("extra", "55P03", "lock timeout")], True),
         ([("extra", "53200", "out of shared memory")], True),
+        ([("extra", "54000", "database is not accepting commands to avoid wraparound data loss")], True),
         ([("extra", "55P03", "lock timeout"), ("pg_default", "58030", "input/output error")], False),
     ],
 )
@@ -136,9 +137,8 @@ def test_a_hanging_postmaster_is_detected_although_the_old_session_works_and_wal
     assert harness.probe.last == WriteResult(False, "PostgreSQL accepts no new connection", stalled_for=5)
 
 
-def test_a_connection_that_is_slow_or_waits_for_a_lock_is_no_hang():
+def test_a_connection_that_is_slow_is_no_hang():
     assert _works_after(Harness(connections=[None, silence(), None]), 2)
-    assert _works_after(Harness([], [(1,)], connections=[None, silence(), silence()]), 2)
 
 
 def test_a_late_commit_is_only_slow_while_wal_advances():
