@@ -25,7 +25,7 @@ from ..clients.client import SHOP
 from ..clients.traffic import GrowingFile
 from ..failures import faults
 from ..servers import backups
-from ..servers.cluster import UNAIDED_SECONDS, Cluster
+from ..servers.cluster import Cluster
 from ..servers.lab import patient, run, wait_until
 from .playbooks import PLAY_SECONDS, PlaybookResult, unfolded
 from .steps import ENTRIES
@@ -295,7 +295,8 @@ def follow_advice(cluster: Cluster) -> None:
         print(f"  followed: {first} {done[first][:600]}")
         return False
 
-    wait_until(is_ok, UNAIDED_SECONDS, "the status is OK")
+    # A poll takes seconds, or as long as the advised command.
+    wait_until(is_ok, PLAY_SECONDS, "the status is OK", pause=lambda _seconds: None)
 
 
 def must_survive(cluster: Cluster, operation: str, number: int) -> bool:
