@@ -73,6 +73,7 @@ class Vitals:
     :ivar xid_holder: if that is high, the ``what`` that keeps VACUUM from freezing, and the SQL that would ``end`` it.
     :ivar logged: by topic, the cause of a failure in the server log.
     :ivar move: on a primary, a :class:`.move.MoveView` as plain data; empty without a logical move.
+    :ivar deploy_unfinished: a deploy has written the node's settings, and runs still or was interrupted.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -97,6 +98,7 @@ class Vitals:
     xid_holder: dict[str, str] = field(default_factory=dict)
     logged: dict[str, str] = field(default_factory=dict)
     move: dict[str, Any] = field(default_factory=dict)
+    deploy_unfinished: bool = False
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:

@@ -65,6 +65,11 @@ def repair(cluster: ClusterState, name: str) -> str:
 def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
     if code.topic is Topic.SITE:
         return site.action(cluster, node, code)
+    if code in (Code.PROXY_DOWN, Code.CLIENTS_NOT_SERVED) and any(
+        one.vitals.deploy_unfinished for one in cluster.nodes
+    ):
+        # Only some of the roles and hosts may have the new passwords.
+        return f"a deploy or a rotation has not ended; unless it still runs: {cluster.config.play('deploy')}"
     rotate = f"{cluster.config.play('rotate_secrets')} -e pgha_rotate=certificates"
     renew = f"replace it in pgha_tls and deploy; or else {rotate}"
     ending = f"{node.vitals.xid_holder['end']}; then " if node.vitals.xid_holder else ""

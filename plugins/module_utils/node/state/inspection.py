@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import time
 from dataclasses import replace
 from pathlib import Path
@@ -109,4 +110,5 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
         inaccessible=[str(path) for path in files],
         packages=packages.installed(run, str(version), config.packages) if version else {},
         observer_stale=snapshot.read(time.monotonic()) is None,
+        deploy_unfinished=vitals.is_deploying(config, seconds=math.inf),
     )

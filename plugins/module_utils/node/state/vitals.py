@@ -122,13 +122,15 @@ def of_host(config: NodeConfig, checked: ports.Checked | None) -> dict[str, Any]
     }
 
 
-def is_deploying(config: NodeConfig, settings: Path = PATH, records: Path = Path("/var/lib")) -> bool:
+def is_deploying(
+    config: NodeConfig, settings: Path = PATH, records: Path = Path("/var/lib"), seconds: float = DEPLOY_SECONDS
+) -> bool:
     """Return whether a deploy has lately written the node's settings, and has not ended. It installs proxies last."""
     record = records / f"pgha-deploy-{config.cluster}.json"
     paths = (record, settings, settings.with_name(ports.PASSWORD_FILE.name))
     ended, *times = (path.stat().st_mtime if path.exists() else 0.0 for path in paths)
     written = max(times)
-    return ended < written and time.time() - written < DEPLOY_SECONDS
+    return ended < written and time.time() - written < seconds
 
 
 class ProblemEvents:

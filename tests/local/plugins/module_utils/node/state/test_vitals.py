@@ -72,6 +72,14 @@ def test_the_status_names_the_node_to_rebuild_and_the_rules_that_are_bypassed():
     assert damage.action.endswith("-e pgha_target=n2 -e pgha_rebuild=clone")
 
 
+@pytest.mark.parametrize("unfinished", [False, True])
+def test_a_port_that_fails_after_an_interrupted_deploy_needs_that_deploy(unfinished):
+    primary = replace(node_state("n1", "primary"), vitals=Vitals(proxies={"PgBouncer on p1": False}))
+    standby = replace(node_state("n2", "standby"), vitals=Vitals(deploy_unfinished=unfinished))
+    (finding,) = status.findings(cluster_of([primary, standby]))
+    assert finding.action.endswith("deploy.yml") == unfinished
+
+
 @pytest.mark.parametrize(
     ("job", "expected"),
     [
