@@ -107,7 +107,9 @@ def _measure_proxy(application: Application, alerts: Listener, name: str) -> Cel
     with contextlib.suppress(AssertionError):
         proxy_faults.wait_sound(cluster)
         healed = round(time.monotonic() - repaired, 1)
-        wait_until(lambda: any('"problem_ended"' in body for body in alerts.bodies), FAULT_SECONDS, "the alert ends")
+        # An alert is not repeated while its problem lasts.
+        ended = "no longer reports proxy_down"
+        wait_until(lambda: any(ended in body for body in alerts.bodies), FAULT_SECONDS, "the alert ends")
     # A lost commit has ended the run.
     return Cell(PROXIES, name, VIP_HOLDER, round(outage, 1), 0, bool(named), healed)
 
