@@ -19,7 +19,7 @@ from ..servers.lab import Server, wait_until
 from .steps import ports_of
 
 LOCK_SECONDS, TIMED_OUT = 14, 124
-LOGINS_WAIT = "timeout 1 runuser -u postgres -- psql -Xc '' postgres; pgrep -f '^postgres: .* startup waiting'"
+LOGINS_WAIT = "timeout 1 runuser -u postgres -- psql -Xc '' postgres; pgrep -f '^postgres: .* authentication waiting'"
 AGENTS_POLL = r"^postgres: .*pgha_agent postgres \[local\] idle"
 
 
