@@ -2,3 +2,7 @@
 bugfixes:
   - "``recover_secrets``, and the wait for new problems at the end of a playbook, no longer end without a result when a host is unreachable."
   - "``deploy`` and ``rebuild_standby`` no longer restart a former primary that has rejoined by itself while they ran."
+  - When a port fails after an interrupted deploy or rotation, the status advises the deploy.
+  - >-
+    On ``vote`` and ``keepalived``, when the primary is lost and its standby may lack commits, the status and ``pgha why`` say that. They used to advise
+    the repair of a fence device that had not been tried.

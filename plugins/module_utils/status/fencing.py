@@ -76,6 +76,15 @@ def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -
     return f"{action} Or, only after you have verified yourself that {name} is off, {command}"
 
 
+def _stranded(cluster: ClusterState, lost: str) -> NodeState | None:
+    """Return the standby whose pgha-agent does not try to fence the lost primary, because it could not take over."""
+    manager = cluster.manager
+    if not cluster.capabilities.agent or lost in (*manager.fencing_failed, *manager.fencing_pending):
+        return None
+    standbys = (node for node in cluster.others(lost) if node.is_standby and node.member.online)
+    return next((node for node in standbys if not node.member.has_all_commits), None)
+
+
 def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
     """Report the members that are out of contact and not proven to be off."""
     if primary and primary.member.hold_reason:
@@ -84,6 +93,10 @@ def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Fin
     manager = cluster.manager
     effect = " No node is promoted until then." if not primary and manager.fencing_enabled else ""
     for name in (one.name for one in manager.members if one.membership is Membership.LOST):
+        if not primary and (standby := _stranded(cluster, name)):
+            message = f"{name} is lost, and {standby.name} is not promoted: it may lack acknowledged commits"
+            yield Finding(Code.NODE_LOST_UNFENCED, message, cluster.config.last_resort(standby.name))
+            continue
         why = "it has no fence device"
         if cluster.config.etcd:
             why = "etcd has not decided about it"

@@ -53,6 +53,13 @@ def test_a_standby_that_may_lack_commits_is_not_offered_the_command():
     assert "--peer-is-off" not in str(status([gone("n1"), survivor(eligible=False)], agents.EXPECTED)["next"])
 
 
+def test_a_standby_that_does_not_try_to_fence_does_not_blame_the_fence_device():
+    """As when the primary is lost while a rolling restart has stopped the standby."""
+    report = status([gone("n1"), survivor(eligible=False, fenced=None)], agents.EXPECTED)
+    assert report.lines[1] == "Cause: n1 is lost, and n2 is not promoted: it may lack acknowledged commits"
+    assert report["next"][0].startswith("bring another node back") and "fence device" not in str(report["next"])
+
+
 @pytest.mark.parametrize("fenced", ["failed", "under way"])
 def test_the_plan_of_a_failover_names_the_way_past_a_failed_fence_device(fenced):
     plan = plan_failover(observe([gone("n1"), survivor(fenced=fenced)], agents.EXPECTED), "n2", "")
