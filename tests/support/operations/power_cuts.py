@@ -145,7 +145,8 @@ def _maintenance(cluster: Cluster, wanted: str) -> Attempt:
         _on_nodes(cluster, "pgha pause")
 
     def in_effect() -> bool:
-        return ("maintenance_mode" in cluster.finding_codes()) == (wanted == "on")
+        states = map(json.loads, _on_nodes(cluster, "pgha-agent status --json"))
+        return all(bool(state["paused"]) == (wanted == "on") for state in states)
 
     return Attempt("maintenance", in_effect, lambda: {"pgha_maintenance": wanted}, lasts=wanted == "off")
 
