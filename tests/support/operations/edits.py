@@ -137,8 +137,16 @@ EDITS = {
         _succeeds("grep -F 198.51.100.0/24 /etc/pgha-pgbouncer/hba.conf", "proxy1"),
     ),
     "the_pool_size": Edit(
-        {"pgha_pgbouncer": {"settings": {"default_pool_size": 40}}},
-        _succeeds("grep -x 'default_pool_size = 40' /etc/pgha-pgbouncer/pgbouncer.ini", "proxy1"),
+        {
+            "pgha_pgbouncer": {"settings": {"default_pool_size": 40}},
+            "pgha_pgpool": {"settings": {"num_init_children": 20}},
+        },
+        _succeeds(
+            "grep -x 'default_pool_size = 40' /etc/pgha-pgbouncer/pgbouncer.ini"
+            " && test $(pgrep --count --exact pgpool) -lt 30",
+            "proxy1",
+        ),
+        PGPOOL,
     ),
     "the_lag_of_reads": Edit(
         {"pgha_haproxy": {"max_lag": "64MB"}},
