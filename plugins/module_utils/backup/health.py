@@ -27,6 +27,7 @@ from .archive_repair import fill, repair
 from .config import BackupConfig, load, stanzas_of
 from .pgbackrest import Archive, PgBackRest, brief
 from .scratch import remove_leftover
+from .target import Target
 
 REPOSITORY, VERIFIED = "repository.json", "verified.json"
 QUEUE_LIMIT = "queue-limit"
@@ -146,6 +147,7 @@ def read(config: BackupConfig, now: float | None = None) -> BackupState:
         max_age=config.max_age,
         max_verified_age=config.max_verified_age,
         restoring=journal["shown"] if journal.get("phase", RECOVERED) != RECOVERED else "",
+        restore_options=Target(**journal["target"]).playbook_options() if "target" in journal else "",
         **(_lag(config.data, moment) if is_primary(config.data) and not second else {}),
     )
 

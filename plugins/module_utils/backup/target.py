@@ -9,6 +9,8 @@ Pure.
 from __future__ import annotations
 
 import datetime
+import json
+import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -57,6 +59,12 @@ class Target:
     def arguments(self) -> list[str]:
         """Return the options of ``pgha-backup``."""
         return [f"--kind={self.kind}", f"--value={self.value}", f"--timeline={self.timeline}"]
+
+    def playbook_options(self) -> str:
+        """Return the options of restore.yml, for a shell."""
+        name, value = "pgha_restore_point" if self.kind == NAME else "pgha_restore_to", self.value or LATEST
+        variable = f"{name}={value}" if shlex.quote(value) == value else shlex.quote(json.dumps({name: value}))
+        return f"-e {variable}" + (f" -e pgha_restore_timeline={self.timeline}" if self.timeline else "")
 
     def settings(self) -> dict[str, str]:
         """Return PostgreSQL's settings."""

@@ -47,6 +47,7 @@ class BackupState:
     :ivar verified_age: the age of this node's last successful verification; ``verify_age`` that of its last attempt.
     :ivar lag_bytes: on a primary, the complete WAL files that wait to be archived.
     :ivar restoring: the target of a restore on this node that has begun to stop the cluster and is not complete.
+    :ivar restore_options: those of restore.yml that select this target.
     :ivar running: a backup is running and advances. ``job_error`` is why the last one has failed.
     :ivar damage: files of the latest backup with bad page checksums. They were read from ``damaged_node``.
     :ivar second: the state of the second repository.
@@ -67,6 +68,7 @@ class BackupState:
     max_age: float = 0.0
     max_verified_age: float = 0.0
     restoring: str = ""
+    restore_options: str = ""
     running: bool = False
     job_error: str = ""
     damage: list[str] = field(default_factory=list)

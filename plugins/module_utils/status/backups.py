@@ -33,6 +33,7 @@ def _combined(states: list[BackupState]) -> BackupState | None:
         # Without a repository host, the job may have run on a former primary.
         job_error=max(one.job_error for one in states if one.label == states[0].label),
         restoring=max(one.restoring for one in states),
+        restore_options=max(states, key=lambda one: one.restoring).restore_options,
         second=_combined([one.second for one in states if one.second]),
     )
 
@@ -44,7 +45,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         return
     if state.restoring:
         message = f"the restore to {state.restoring} is in progress or was interrupted"
-        yield Finding(Code.RESTORE_INCOMPLETE, message, f"run it again with the same target: {play('restore')}")
+        command = f"{play('restore')} {state.restore_options}".rstrip()
+        yield Finding(Code.RESTORE_INCOMPLETE, message, f"run it again with the same target: {command}")
     repair = 'repair the repository: docs/runbooks/status.md, "Backups are failing"'
     actions = {Code.ARCHIVE_GAP: play("backup"), Code.BACKUP_OVERDUE: play("backup")}
     actions[Code.BACKUP_VERIFY_FAILED] = f"fix the cause or take a full backup; then {play('verify_backup')}"

@@ -112,5 +112,6 @@ def assess(cluster: ClusterState) -> Status:
     redundant = primary is not None and replication.is_redundant(cluster, primary)
     health = _health(cluster, primary, findings)
     cause = cause_of(findings) if health in (Health.DOWN, Health.WAITING) else None
-    findings.sort(key=lambda finding: finding is not cause)
+    # A restore has paused or stopped nodes on purpose, and other advice would undo that.
+    findings.sort(key=lambda finding: (finding is not cause, finding.code is not Code.RESTORE_INCOMPLETE))
     return Status(cluster, health, primary, redundant, tuple(dict.fromkeys(findings)), cause)

@@ -267,8 +267,9 @@ def _obey(cluster: Cluster, advice: str) -> str:
         hosts = cluster.database if found["host"] == "each node" else [found["host"]]
         answers = [cluster.lab[host].ssh(found["shell"], timeout=PLAY_SECONDS) for host in hosts]
         return "\n".join(str(answer) for answer in answers if answer.rc)
-    # The variables only select the SSH key of the lab.
-    result = cluster.playbooks.execute([*shlex.split(found["playbook"]), "-e", json.dumps(cluster.playbooks.variables)])
+    # The SSH key of the lab, and what an operator would type at the prompt.
+    given = json.dumps({**cluster.playbooks.variables, "pgha_confirm": cluster.cluster_name})
+    result = cluster.playbooks.execute([*shlex.split(found["playbook"]), "-e", given])
     return f"{result.first_failure}\n{result.output[-3000:]}" if result.rc else ""
 
 

@@ -126,6 +126,7 @@ def test_an_interrupted_restore_continues_only_with_its_target(node):
     write_json(pgdata.beside(node.data, health.RESTORE_JOURNAL), journal)
     assert restore.describe(node, None, Target("lsn", "0/1"))["phase"] == "swapped"
     assert health.read(node).restoring == "LSN 0/1"
+    assert health.read(node).restore_options == "-e pgha_restore_to=0/1"
     with pytest.raises(PghaError, match="was interrupted"):
         restore.describe(node, None, Target())
     with pytest.raises(PghaError, match="Another restore"):

@@ -4,11 +4,13 @@
 from dataclasses import replace
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState, Slot
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import backup
 from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, settings, vitals
+from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 
 HEALTHY = BackupState(True, label="A", backup_age=10, oldest_age=10, queue_bytes=1, max_age=100, max_verified_age=500)
@@ -26,6 +28,22 @@ def pair(standby=None, primary=None, role="primary"):
 
 def codes(cluster):
     return [one.code.code for one in backups.findings(cluster)]
+
+
+@pytest.mark.parametrize(
+    ("target", "options"),
+    [
+        (Target(), "-e pgha_restore_to=latest"),
+        (
+            Target("time", "2026-01-31T11:59+01:00", 2),
+            "-e pgha_restore_to=2026-01-31T11:59+01:00 -e pgha_restore_timeline=2",
+        ),
+        (Target("name", "before lunch"), """-e '{"pgha_restore_point": "before lunch"}'"""),
+    ],
+)
+def test_the_first_advice_after_an_interrupted_restore_is_its_whole_command(target, options):
+    status = assess(pair({"restoring": str(target), "restore_options": target.playbook_options()}))
+    assert len(status.findings) > 1 and status.findings[0].action.endswith(f"restore.yml {options}")
 
 
 def test_the_primary_reports_the_repository_and_the_latest_attempt_the_verification():
