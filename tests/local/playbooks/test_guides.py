@@ -15,10 +15,9 @@ from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
-PAGES = [str(path.relative_to(guides.DOCS)) for path in (*guides.DOCS.glob("guides/*.md"), guides.DOCS / "tutorial.md")]
 EXAMPLES = {
     f"{page}:{number}": text
-    for page in sorted(PAGES)
+    for page in (*guides.PAGES, "tutorial.md")
     # A block may show the files of two inventories.
     for number, text in enumerate(
         (part for block in guides.blocks(page, "ya?ml") for part in re.split(r"\n\n(?=# \S+\.yml)", block)), 1

@@ -5,7 +5,6 @@
 
 import asyncio
 import os
-import re
 import signal
 import subprocess
 import time
@@ -14,13 +13,13 @@ from concurrent.futures import ThreadPoolExecutor
 import asyncpg
 import psycopg
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.clients.drivers import JDBC
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.local.proxies import private_network
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
-RECIPES = re.findall(r"(?s)```(?:python|java)\n(.*?)```", (PROJECT / "docs/guides/drivers.md").read_text())
+RECIPES = guides.blocks("guides/drivers.md", "python|java")
 HOSTS = "127.0.0.1:5432,127.0.0.1:5433"
 WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = 'shop'"
 PROGRAM = """import java.sql.*;

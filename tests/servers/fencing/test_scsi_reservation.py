@@ -11,6 +11,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import reservation_key
 from ansible_collections.pgha.cluster.tests.lab.plugins.module_utils.san import NETWORK
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
@@ -76,7 +77,8 @@ def test_a_node_without_its_key_cannot_write_and_reboots(clients: Cluster, fault
         before = standby.must(BOOT)
         standby.must(f"systemctl stop {WATCH}")
         run.mark_fault()
-        taken = primary.ssh("fence_scsi", stdin=f"devices={DISK}\nkey={reservation_key(standby.name)}\naction=off\n")
+        names = {"<disk>": DISK, "<key of the standby>": reservation_key(standby.name)}
+        taken = primary.ssh(guides.example("guides/storage.md", "action=off", names))
         assert taken.rc == 0, taken.stderr
         assert keys_seen_by(standby).keys == keys_of(primary)
         refused = standby.ssh(REWRITE_BLOCK)

@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = pytest.mark.on(long=["extensions"])
-PAGE = "guides/extensions.md"
+SQL = guides.blocks("guides/extensions.md", "sql")
 SCHEDULERS = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'pg_cron launcher'"
 PARTITIONS = "SELECT count(*) FROM pg_inherits WHERE inhparent = 'events'::regclass"
 
@@ -44,7 +44,7 @@ def must_all_work(cluster):
     cluster.must_sql(primary, "SELECT pg_reload_conf()")
     wait_until(lambda: ask(cluster, PARTITIONS) > partitions, 90, "pg_partman's worker adds a partition")
 
-    *_others, near, similar = (block.splitlines()[-1] for block in guides.blocks(PAGE, "sql"))
+    *_others, near, similar = (block.splitlines()[-1] for block in SQL)
     assert [ask(cluster, f"SET enable_seqscan = off; {query}") for query in (near, similar)] == ["Berlin", "tea"]
 
     assert [cluster.must_sql(node, SCHEDULERS) != "0" for node in (primary, cluster.other(primary))] == [True, False]
@@ -53,11 +53,11 @@ def must_all_work(cluster):
 
 
 def test_they_work_after_a_deploy_a_failover_and_a_restore(cluster):
-    examples = [guides.blocks("guides/databases.md", "yaml")[0], *guides.blocks(PAGE, "yaml")]
+    examples = [guides.blocks("guides/databases.md", "yaml")[0], *guides.blocks("guides/extensions.md", "yaml")]
     variables = functools.reduce(guides.merged, map(yaml.safe_load, examples))
     cluster.declare("guide", {**variables, "vault_reports_password": cluster.password})
     cluster.playbooks.must("deploy")
-    for block in guides.blocks(PAGE, "sql"):
+    for block in SQL:
         ask(cluster, block)
     ask(cluster, "SELECT cron.schedule(jobname, '1 seconds', command) FROM cron.job")
     must_all_work(cluster)

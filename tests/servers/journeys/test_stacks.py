@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import listens
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import EXPORTER_PORTS
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.clients import drivers, proxies
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults, proxy_faults, sickness
@@ -27,7 +28,6 @@ from ansible_collections.pgha.cluster.tests.support.operations import (
 )
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers import health, users
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -287,13 +287,13 @@ def test_zookeeper_is_neither_installed_nor_accepted(cluster):
 
 @on(long=["vote"])
 def test_a_tablespace_is_dropped_as_the_manual_says(cluster, application):
-    primary, manual = cluster.primary(), (PROJECT / "docs/guides/maintenance.md").read_text()
+    primary = cluster.primary()
     for server in cluster.servers():
         server.must("install -d -o postgres -m 700 /var/lib/postgresql/scratch")
     application.ask("CREATE TABLESPACE scratch LOCATION '/var/lib/postgresql/scratch'")
     probed = "SELECT count(*) FROM pg_tables WHERE tablespace = 'scratch'"
     wait_until(lambda: cluster.must_sql(primary, probed, "pgha") == "1", 30, "the write probe uses it")
-    primary.must("cd / && " + re.search("runuser.*pgha.spare.*", manual)[0].replace("documents", "scratch"))
+    primary.must("cd / && " + guides.example("guides/maintenance.md", "pgha.spare", {"documents": "scratch"}))
     assert application.ask("SELECT count(*) FROM pg_tablespace WHERE spcname = 'scratch'") == "0"
 
 

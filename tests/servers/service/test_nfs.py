@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import wait_until_ok
 from ansible_collections.pgha.cluster.tests.support.failures.stalls import BOOT
@@ -26,7 +27,8 @@ def client(cluster, deployed):
     host = cluster.lab["vote1"]
     host.must("DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install nfs-common", timeout=600)
     assert host.ssh("cat >/root/writer.py", stdin=(PROJECT / "tests/support/clients/nfs_writer.py").read_text()).rc == 0
-    host.must(f"mkdir -p {MOUNT} && mount -t nfs4 {cluster.write}:{EXPORT} {MOUNT}", timeout=180)
+    mount = guides.example("guides/nfs.md", "mount -t", {"192.0.2.100": cluster.write})
+    host.must(f"mkdir -p {MOUNT} && {mount}", timeout=180)
     yield host
     host.ssh(f"umount --force --lazy {MOUNT}")
 

@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 
+from .. import guides
 from ..operations.playbooks import PROJECT
 
 NETWORKS = ("public", "replication", "management")
@@ -20,14 +21,7 @@ NETWORKS = ("public", "replication", "management")
 DOCUMENTATION_SUBNETS = re.compile(r"192\.0\.2\.|198\.51\.100\.|203\.0\.113\.")
 PAIR = ("db1", "db2")
 
-BACKUPS = """
-all:
-  vars:
-    pgha_backup: {repository: host, encrypt: true}
-pgha_backup:
-  hosts:
-    vote1:
-"""
+BACKUPS = guides.example("guides/backups.md", "vote1")
 """An addition to an example: the witness holds the backup repository."""
 PROXIES = """
 all:

@@ -6,6 +6,7 @@
 from dataclasses import dataclass, replace
 from typing import Any
 
+from .. import guides
 from ..operations import releases
 from .examples import BACKUPS, COMPANY_NAMES, NETWORKS, PROXIES, PROXY_PAIR, THIRD_NODE, Example
 from .wan import ROUND_TRIP_SECONDS
@@ -108,6 +109,7 @@ pgha_backup:
   hosts:
     proxy1:
 """
+_PROXY_HOSTS = guides.example("guides/proxies.md", "p1:", {"192.0.2.": "{prefix}.0."})
 
 # The observers must reach a node over any remaining network.
 _OBSERVED = {"pgha_client_networks": list(SUBNETS.values()), "pgha_memory": "1GB"}
@@ -260,6 +262,7 @@ _OTHERS = {
     "extensions": Setup(Example("vote", release="trixie", additions=(BACKUPS,))),
     "twenty_edits": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "power_cuts": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
+    "guides": Setup(Example("vote", release="trixie", additions=(BACKUPS, _PROXY_HOSTS))),
 }
 
 

@@ -3,14 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An isolated copy beside a real server that it could reach."""
 
-import re
-from pathlib import Path
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.isolation import CLOSED, isolate
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
-GUIDE = Path(__file__).parents[5] / "docs/guides/backups.md"
 APPLICATION = """
 CREATE EXTENSION postgres_fdw; CREATE EXTENSION file_fdw; CREATE EXTENSION pgcrypto; CREATE EXTENSION bloom;
 CREATE SCHEMA "Links"; CREATE EXTENSION dblink SCHEMA "Links";
@@ -87,12 +84,10 @@ def test_a_dump_stays_closed_until_the_statements_of_the_guide_open_it(servers):
     copy.sql("CREATE DATABASE opened")
     copy.must("psql", "-v", "ON_ERROR_STOP=1", "-d", "opened", "--file=dump")
     assert CLOSED in copy.spawn("psql", "-d", "opened", "-c", "TABLE live").communicate()[1]
-    (recipe,) = re.findall(r"(?s)```psql\n(ALTER SERVER .*?)```", GUIDE.read_text())
+    names = {"billing-staging": production.directory, "billing": "production"}
     production.sql("CREATE DATABASE staging")
     production.sql("CREATE TABLE live AS SELECT 2 AS n", database="staging")
-    (copy.directory / "open.sql").write_text(
-        recipe.replace("billing-staging", str(production.directory)).replace("billing", "production")
-    )
+    (copy.directory / "open.sql").write_text(guides.example("guides/backups.md", "ALTER SERVER", names))
     copy.must("psql", "-v", "ON_ERROR_STOP=1", "-d", "opened", "--file=open.sql")
     opened = ("ALTER SERVER production OPTIONS (SET dbname 'staging')", "SELECT n, script() FROM live")
     assert copy.sql(*opened, database="opened") == "2|1"

@@ -21,6 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     source_stop,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.site.protocol import Answer
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres
 from ansible_collections.pgha.cluster.tests.support.local.sites import FOREIGN, INSERT, foreign_on_tcp, local_sites
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
@@ -58,7 +59,10 @@ def test_an_earlier_shutdown_is_no_proof_but_the_control_data_is(delay):
         b.config = replace(b.config, apply_delay_seconds=delay)
 
         def control_data():
-            return a.server.must("pg_controldata", a.server.data)
+            here = {"ssh old-db sudo ": "", "/usr/lib/postgresql/15/bin": a.server.bin}
+            recipe = guides.example("guides/standby-cluster.md", "pg_controldata", here).splitlines()[0]
+            a.server.must("/bin/sh", "-c", recipe.replace("/var/lib/postgresql/15/main", str(a.server.data)))
+            return (a.server.directory / "control.txt").read_text()
 
         with b.service():
             b.copy()

@@ -7,6 +7,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -35,6 +36,6 @@ def test_no_worker_writes_during_an_upgrade_and_the_advice_restores_the_subscrip
 
         new = old.beside(upgrade.staging.name)
         new.start()
-        new.sql("TRUNCATE feed", "ALTER SUBSCRIPTION feed ENABLE", "ALTER SUBSCRIPTION feed REFRESH PUBLICATION")
+        new.sql(*guides.example("guides/upgrade.md", "REFRESH", {"orders, customers": "feed"}).splitlines())
         publisher.sql("INSERT INTO feed VALUES (100)")
         wait_until(lambda: new.sql(ROWS) == "101", 60, "the subscriber has every row")
