@@ -67,11 +67,11 @@
           # Their times outlast an interrupted run. They follow the configuration, which may be refused.
           - path: "{{ __pgbouncer_directory }}/restart-now"
             mode: "0644"
-            content: "{{ now() }}\n"
+            content: "{{ now().isoformat() }}\n"
             only_if: "{{ __pgbouncer_restarts.now | length > 0 }}"
           - path: "{{ __pgbouncer_directory }}/restart-later"
             mode: "0644"
-            content: "{{ now() }}\n"
+            content: "{{ now().isoformat() }}\n"
             only_if: "{{ __pgbouncer_restarts.later | length > 0 }}"
           - path: "{{ __pgbouncer_unit }}"
             mode: "0644"

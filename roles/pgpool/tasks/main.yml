@@ -63,11 +63,11 @@
           # Their times outlast an interrupted run. They follow the configuration, which may be refused.
           - path: "{{ __pgpool_directory }}/restart-now"
             mode: "0644"
-            content: "{{ now() }}\n"
+            content: "{{ now().isoformat() }}\n"
             only_if: "{{ __pgpool_restarts.now | length > 0 }}"
           - path: "{{ __pgpool_directory }}/restart-later"
             mode: "0644"
-            content: "{{ now() }}\n"
+            content: "{{ now().isoformat() }}\n"
             only_if: "{{ __pgpool_restarts.later | length > 0 }}"
           - path: "{{ __pgpool_unit }}"
             mode: "0644"
