@@ -1,7 +1,8 @@
 ---
 minor_changes:
   - >-
-    Status, metrics and alerts judge the write and read VIPs and each port of a proxy by a login and a query, with the new roles ``pgha_probe`` and ``pgha_probe_lookup``.
+    Status, metrics and alerts judge the write and read VIPs and each port of a proxy by a login and a query, with the new roles ``pgha_probe`` and
+    ``pgha_probe_lookup``.
     The findings ``clients_not_served``, ``port_full`` and ``login_slow``, the metric ``pgha_client_ports_down`` and the alert ``PghaClientsNotServed`` are new.
 breaking_changes:
   - >-
@@ -9,7 +10,8 @@ breaking_changes:
     Page on ``clients_not_served``, and install the new Prometheus rules for ``PghaClientsNotServed``.
 bugfixes:
   - >-
-    A proxy host gives up the VIP if one of its proxies hangs or cannot reach the primary, and another host works. That also holds where Pacemaker moves the VIP.
+    A proxy host gives up the VIP if one of its proxies hangs or cannot reach the primary, and another host works. That also holds where Pacemaker
+    moves the VIP.
     A proxy that is stopped on all hosts no longer takes the VIP from the other proxies.
   - >-
     A deploy reloads changed settings of Pgpool-II instead of restarting it. If PgBouncer or Pgpool-II cannot reload a setting, the deploy names it, and

@@ -4,7 +4,8 @@ bugfixes:
     pgha-agent - a node whose PostgreSQL is only slow to answer keeps its VIPs. A lock on ``pg_authid``, as ``VACUUM FULL`` takes it, made the primary
     drop the write VIP after 2 seconds, which reset all sessions.
   - >-
-    health endpoints - ``/primary`` stays 200 while PostgreSQL does not respond, until the cluster manager gives the primary up, and ``/replica``, also with ``?lag``, for the
+    health endpoints - ``/primary`` stays 200 while PostgreSQL does not respond, until the cluster manager gives the primary up, and ``/replica``,
+    also with ``?lag``, for the
     failure tolerance plus 10 seconds. Load balancers no longer close the sessions of a slow node.
   - >-
     A restart of pgha-agent, pgha-guard or pgha-observer during a long lock on a catalog, as in a deploy, no longer causes a failover, moves a VIP or
