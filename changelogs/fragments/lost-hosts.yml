@@ -7,3 +7,6 @@ bugfixes:
     On ``vote`` and ``keepalived``, when the primary is lost and its standby may lack commits, the status and ``pgha why`` say that. They used to advise
     the repair of a fence device that had not been tried.
   - After an interrupted restore, the first advice of the status is the whole command that completes it, with its target.
+  - >-
+    On ``pacemaker``, a former primary that is slow to archive its last WAL after a switchover becomes a standby by itself. It used to be taken for a
+    second primary, and waited for ``rebuild_standby``.

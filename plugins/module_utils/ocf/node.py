@@ -238,8 +238,8 @@ class Node:
                 self._signal = os.open(self.instance.data / "standby.signal", os.O_PATH | os.O_NOFOLLOW)
 
     def _stop_stale_primary(self) -> None:
-        if (processes := self.monitor.processes).status() in ("stopping", "") and processes.was_shut_down():
-            # After a switchover it only archives its last WAL, and can take no commit.
+        if self.monitor.processes.only_archives():
+            # A switchover does not wait for that.
             return
         LOG.error("PostgreSQL runs as a primary here, but another node holds the term: stopping it")
         if self._settings.watchdog and self.instance.lock.exists():

@@ -208,6 +208,17 @@ class Resource:
             raise PghaError(f"Not promoted: {answer}")
         return Exit.SUCCESS
 
+    def _finish_handover(self, record: Record) -> bool:
+        """Let a former primary archive its last WAL, for which a switchover does not wait. Return whether it is one."""
+        processes = self._processes
+        if record.stray or decide.may_be_primary(record, self._settings.name) or not processes.only_archives():
+            return False
+        processes.shut_down(min(SHUTDOWN_SECONDS, self._left() / 2), None)
+        if not (processes.kill() and processes.was_shut_down()):
+            return False
+        self._instance.lock.unlink(missing_ok=True)
+        return True
+
     def _stop_stale_primary(self, record: Record) -> bool:
         """Stop a primary that something else has started or promoted, before Pacemaker sees two (S2)."""
         if not record.config.term or decide.may_be_primary(record, self._settings.name):
@@ -256,6 +267,8 @@ class Resource:
         self._store.demoted.unlink(missing_ok=True)
         primary = not self._processes.is_standby()
         record = self._refreshed() if probe and primary else self._store.record()
+        if primary and record.config.term and self._finish_handover(record):
+            return Exit.NOT_RUNNING
         if primary and self._stop_stale_primary(record):
             _report("PostgreSQL ran as a primary here while another node is the primary, and was stopped")
             return Exit.NOT_RUNNING

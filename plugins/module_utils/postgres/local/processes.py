@@ -184,6 +184,10 @@ class Processes:
             return has_shutdown_checkpoint(self._data)
         return False
 
+    def only_archives(self) -> bool:
+        """Return whether a primary has shut down, apart from archiving its last WAL. It can take no commit."""
+        return self.status() in ("stopping", "") and self.was_shut_down()
+
     def reload(self) -> None:
         """Make the server read its configuration."""
         if pid := self.postmaster():

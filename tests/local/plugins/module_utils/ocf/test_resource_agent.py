@@ -277,6 +277,22 @@ def test_a_standby_that_was_promoted_by_hand_is_stopped_and_stays_out(node):
     assert operator.doubt(node.store.record())
 
 
+def test_a_former_primary_that_still_archives_after_a_switchover_becomes_a_standby(node):
+    node.promote()
+    node.server.sql("ALTER SYSTEM SET archive_mode = on", "ALTER SYSTEM SET archive_command = 'sleep 600'")
+    node.must("stop")
+    node.promote()
+    processes = Processes(node.server.data)
+    os.kill(processes.postmaster(), signal.SIGINT)
+    wait_until(processes.was_shut_down, 30, "it has written its shutdown checkpoint")
+    supersede(node)
+    assert processes.postmaster()
+    assert "another node is the primary" not in node.must("monitor", NOT_RUNNING, OCF_RESKEY_CRM_meta_timeout="4000")
+    assert not processes.all() and not node.store.record().stray
+    node.must("start")
+    processes.kill()
+
+
 def test_a_node_without_the_votes_is_not_promoted(node):
     waits = (Quorum(("n2",), waits=True),)
     node.store.update(lambda record: replace(record, config=replace(record.config, quorums=waits, start=1)))
