@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import decide, election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Policy, Record
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Policy, Record
 
 from .ocf_node import LONG, PRIMARY, STANDBY, STOPPED, Guards, Inputs, Node
 from .search import Step

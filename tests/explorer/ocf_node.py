@@ -8,8 +8,9 @@ import itertools
 from dataclasses import replace
 from typing import NamedTuple
 
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import attributes, decide, election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import attributes
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import (
     Data,
     Membership,
     Observation,

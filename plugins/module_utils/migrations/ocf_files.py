@@ -9,9 +9,9 @@ from pathlib import Path
 
 from ..common.system.users import acting_as
 from ..ocf.conf_files import HEADER
-from ..ocf.core.model import Record
-from ..ocf.core.serialization import CHECKSUM, read_record
 from ..postgres.local.upstream import read
+from ..quorum.model import Record
+from ..quorum.serialization import CHECKSUM, read_record
 
 
 def newest_record(copy: Record, text: str) -> Record:

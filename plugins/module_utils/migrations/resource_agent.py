@@ -14,12 +14,12 @@ from ..common.runner import Runner, output_of
 from ..common.unknown import Unknown
 from ..ocf import requests
 from ..ocf.cluster import Cluster
-from ..ocf.core import election
-from ..ocf.core.model import ALONE, Configuration, Quorum, Record
 from ..ocf.monitor import Monitor
 from ..ocf.operator import REFRESH_SECONDS, read
 from ..ocf.settings import PATH, Settings
 from ..ocf.store import Store
+from ..quorum import election
+from ..quorum.model import ALONE, Configuration, Quorum, Record
 
 FORMER_UNIT = Path("/etc/systemd/system/pgha-watch.service")
 FORMER_STATE = Path("/var/lib/pgha")

@@ -11,10 +11,10 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ..common.unknown import Unknown
+from ..quorum.model import Membership, Observation
 from ..runtime.loop import Worker
+from . import attributes
 from .cluster import Cluster, View
-from .core import attributes
-from .core.model import Membership, Observation
 from .lease import Absence
 
 FRESH_SECONDS = 2.5

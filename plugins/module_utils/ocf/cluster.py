@@ -17,9 +17,9 @@ from dataclasses import dataclass, field
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.unknown import Unknown
-from .core.attributes import DATA_STATUS
-from .core.model import Membership, Report
-from .core.serialization import read_report, report_text
+from ..quorum.model import Membership, Report
+from ..quorum.serialization import read_report, report_text
+from .attributes import DATA_STATUS
 
 REPORT = "pgha-report"
 COMMAND_SECONDS = 2.0

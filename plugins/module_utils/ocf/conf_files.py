@@ -17,8 +17,8 @@ from ..model.replication import slot_name
 from ..postgres.config import auto_conf
 from ..postgres.instance import Instance
 from ..postgres.local.upstream import read, remove_overrides, set_upstream, write
+from ..quorum.decide import Upstream
 from ..runtime.reserve import keep_spare
-from .core.decide import Upstream
 from .settings import Settings
 
 HEADER = "# Written by ocf:pgha:pgsql.\n"

@@ -26,14 +26,14 @@ from ..daemons import attrd_resync
 from ..daemons.corosync_group import Group
 from ..daemons.postmaster_watch import Watch, report_failure
 from ..postgres.local.processes import ExitWatcher
+from ..quorum import decide, election, primary
+from ..quorum.model import Observation, Postgres
 from ..runtime.journal import configure_logging
 from ..runtime.loop import LATE_POLL_SECONDS, Loop, Worker
 from ..runtime.sd_notify import keep_alive
 from . import requests
 from .cib_worker import CibWorker
 from .cluster import Cluster
-from .core import decide, election, primary
-from .core.model import Observation, Postgres
 from .lease import Absence, Lease, uptime
 from .node import LOG, Node
 from .reports import Reports

@@ -23,12 +23,12 @@ from ..postgres.local.poll import Row
 from ..postgres.local.promotion import PROMOTE_RETRY_SECONDS, TERMINATE_BLOCKERS
 from ..postgres.local.sync_proof import SettingProof
 from ..postgres.local.write_probe import PLAIN_QUERY, WriteProbe
+from ..quorum import decide, election
+from ..quorum.model import Data, Membership, Observation, Postgres, Quorum, Record, Report
 from ..runtime import reserve
 from ..runtime.loop import ErrorLog
 from . import overtaken
 from .conf_files import ConfFiles
-from .core import decide, election
-from .core.model import Data, Membership, Observation, Postgres, Quorum, Record, Report
 from .monitor import Monitor
 from .progress import Standbys
 from .settings import Settings

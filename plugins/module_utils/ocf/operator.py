@@ -16,10 +16,10 @@ from ..common.runner import Runner
 from ..pacemaker.gateway import Gateway
 from ..pacemaker.maintenance import MaintenanceWindow
 from ..postgres.local.processes import Processes
+from ..quorum import decide, election
+from ..quorum.model import Data, Record
 from . import requests
 from .cluster import Cluster
-from .core import decide, election
-from .core.model import Data, Record
 from .settings import PATH, Settings
 from .store import Store
 

@@ -12,7 +12,7 @@ from ..common.timeouts import DEFAULT, hang_seconds
 from ..postgres.local.backlog import Backlog
 from ..postgres.local.poll import Row
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES
-from .core.model import Sender
+from ..quorum.model import Sender
 
 FAR_BEHIND_BYTES = 4 * MAX_FLUSH_LAG_BYTES
 """A standby that falls this far behind another one does not keep up until it is close again. Commits, or a failover,

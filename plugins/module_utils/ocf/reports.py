@@ -14,10 +14,10 @@ import math
 from collections.abc import Callable, Sequence
 
 from ..daemons.corosync_group import Group
+from ..quorum.model import Report
+from ..quorum.serialization import read_report, report_text
 from ..runtime.loop import Worker
 from .cluster import Cluster
-from .core.model import Report
-from .core.serialization import read_report, report_text
 
 BUSY_SECONDS, IDLE_SECONDS = 1.0, 3.0
 REPEAT_SECONDS = 10.0

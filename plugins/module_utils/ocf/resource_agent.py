@@ -24,11 +24,11 @@ from ..migrations.ocf_files import keeps_upstream
 from ..postgres.instance import Instance
 from ..postgres.local.ping import forks
 from ..postgres.local.processes import Processes
+from ..quorum import decide
+from ..quorum.model import Observation, Postgres, Record, Report
 from ..runtime import site_state
-from . import requests
+from . import attributes, requests
 from .conf_files import ConfFiles
-from .core import attributes, decide
-from .core.model import Observation, Postgres, Record, Report
 from .settings import LOCATING, PATH, REQUIRED, Settings
 from .store import Store
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..postgres.instance import Instance
 from ..postgres.local.processes import SUBSCRIBES
-from .core.model import Policy
+from ..quorum.model import Policy
 from .requests import RUN_DIRECTORY
 
 PATH = Path("/etc/pgha/pgsql.json")

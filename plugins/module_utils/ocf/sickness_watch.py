@@ -22,13 +22,13 @@ from ..pacemaker.gateway import Gateway
 from ..pacemaker.model import TRUE, Monitor
 from ..postgres.local import disk_probe
 from ..postgres.local.upstream_probe import UpstreamWatch, commit_on
+from ..quorum.model import Observation, Postgres
 from ..runtime import records
 from ..runtime.loop import ErrorLog, Worker
-from .core.model import Observation, Postgres
-from .core.sickness import WORKS, Condition, Signs, Triage, Verdict, is_fit
 from .node import LOG, Node
 from .overtaken import login
 from .settings import Settings
+from .sickness import WORKS, Condition, Signs, Triage, Verdict, is_fit
 from .store import Store
 
 RESOURCE = "postgresql"

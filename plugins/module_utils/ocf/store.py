@@ -17,11 +17,11 @@ from ..common.unknown import Unknown
 from ..migrations.ocf_files import newest_record
 from ..postgres.instance import Instance
 from ..postgres.local.processes import Processes
+from ..quorum.decide import may_be_primary
+from ..quorum.model import Record
+from ..quorum.serialization import read_record, record_text
 from ..runtime import records
 from ..runtime.reserve import keep_spare
-from .core.decide import may_be_primary
-from .core.model import Record
-from .core.serialization import read_record, record_text
 from .requests import DEMOTED, FENCED
 from .settings import REQUIRED, Settings, parameters_of
 

@@ -31,7 +31,7 @@ from ..postgres.local.processes import Processes
 from ..postgres.local.switchover import APPLICATION, Candidate, OldPrimary
 from ..postgres.pooler import Poolers
 from . import operator, requests
-from .core.attributes import STATUS
+from .attributes import STATUS
 from .store import Store
 
 START_SECONDS = 60.0

@@ -20,7 +20,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Condition, Role
 from ..model.wal import Copy, divergence, divergence_point, lacks, lsn_text, newest, positions, refutes_record
-from ..ocf.core.attributes import LATEST
+from ..ocf.attributes import LATEST
 from ..stacks.registry import read_cluster
 from .reasons import SEE_STATUS, no_such_node
 

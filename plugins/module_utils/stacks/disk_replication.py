@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 
 from ..model.cluster import NodeState
 from ..model.service import Role
-from ..ocf.core.attributes import LATEST
+from ..ocf.attributes import LATEST
 from ..storage.drbd.forced_promotion import PREFIX
 from .disk_owner import ids_differ
 from .disks import DrbdDisk, SharedDisk, differing_bytes, owner_of, read_disk

@@ -4,8 +4,8 @@
 """The resource agent's protocol, searched exhaustively: with all of its rules, and without each one."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import decide, election, primary
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Record
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election, primary
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Record
 from ansible_collections.pgha.cluster.tests.explorer.ocf_model import Bounds, Cluster, Fault
 from ansible_collections.pgha.cluster.tests.explorer.search import LARGE, explore, mutated
 

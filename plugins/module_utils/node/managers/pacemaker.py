@@ -17,7 +17,7 @@ from ...common.runner import Runner, output_of, run
 from ...common.system.users import as_owner
 from ...common.wait import wait_until
 from ...ocf import operator
-from ...ocf.core.attributes import CURRENT, STATUS
+from ...ocf.attributes import CURRENT, STATUS
 from ...ocf.requests import FENCED, RUN_DIRECTORY
 from ...ocf.settings import PATH, Settings
 from ...ocf.switchover import Options, run_candidate, run_old_primary

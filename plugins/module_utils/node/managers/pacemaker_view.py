@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from ...model.config import Mode
 from ...model.manager import Admission, Commits, Member, Membership
 from ...model.report import ManagerReport
-from ...ocf.core.attributes import (
+from ...ocf.attributes import (
     ASYNC,
     CURRENT,
     DATA_STATUS,

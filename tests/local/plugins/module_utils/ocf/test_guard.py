@@ -15,10 +15,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken, sickness_watch
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken, sickness, sickness_watch
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.conf_files import ConfFiles
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election, sickness
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide import Upstream
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.guard import Guard
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Monitor
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
@@ -26,6 +24,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import S
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import write_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.decide import Upstream
 from ansible_collections.pgha.cluster.tests.support.local.disks import fill, small_disk
 from ansible_collections.pgha.cluster.tests.support.local.locks import catalogs_locked
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres

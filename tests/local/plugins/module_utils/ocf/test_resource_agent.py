@@ -18,11 +18,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.proc import text_of
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Lockout, Member
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator, requests
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT

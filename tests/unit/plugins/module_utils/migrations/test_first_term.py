@@ -8,9 +8,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations import first_term
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import last_synchronous_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data
 
 
 def test_each_change_is_made_once_and_not_in_check_mode(tmp_path, monkeypatch):

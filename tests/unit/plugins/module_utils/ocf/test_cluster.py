@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import Cluster
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Membership, Postgres, Record, Report
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Membership, Postgres, Record, Report
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 FIXTURES = PROJECT / "tests/fixtures"

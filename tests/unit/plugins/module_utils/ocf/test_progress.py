@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What pgha-guard concludes from polls over time."""
 
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Quorum
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.progress import FAR_BEHIND_BYTES, Standbys
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import Row, WalSender
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SettingProof
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Quorum
 
 WAITS = Quorum(("b",), waits=True)
 

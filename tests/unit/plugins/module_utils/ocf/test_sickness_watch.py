@@ -6,8 +6,8 @@
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import sickness_watch
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.sickness import Condition, Verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.sickness import Condition, Verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_monitor
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Record
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.serialization import record_text
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Record
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.serialization import record_text
 
 OLDER, RECORD, NEWER = (election.forced(Record(), "n1", term) for term in (1, 2, 3))
 

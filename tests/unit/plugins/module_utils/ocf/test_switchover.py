@@ -13,8 +13,6 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import requests, switchover
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Record
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, vips
@@ -22,6 +20,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdat
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Record
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FakePacemaker, fixture
 
 STANDBY_STATE = (False, "streaming", "sync", 0, 0)

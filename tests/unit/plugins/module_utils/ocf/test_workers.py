@@ -7,10 +7,10 @@ from unittest.mock import Mock
 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cib_worker import FRESH_SECONDS, CibWorker
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import View, Votes
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Membership, Postgres, Record, Report
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.serialization import report_text
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.lease import Absence
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.reports import Reports
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Membership, Postgres, Record, Report
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.serialization import report_text
 
 
 def test_a_pushed_report_counts_only_while_pacemaker_lists_its_node():

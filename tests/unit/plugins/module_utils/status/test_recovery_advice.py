@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Admission, Member, Membership
 from ansible_collections.pgha.cluster.plugins.module_utils.model.report import AgentState, ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Copy, newest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.attributes import DATA_STATUS
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.attributes import DATA_STATUS
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_extent import Extent

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from ...common.unknown import Unknown
+from ..common.unknown import Unknown
 from . import election, primary
 from .model import ALONE, Data, Observation, Postgres, Quorum, Record
 
@@ -92,7 +92,8 @@ def _follow(o: Observation) -> Record:
 
 def _learn(o: Observation) -> Record:
     record = o.record
-    newest = max((one.record.config for one in o.others.values()), key=lambda one: one.version, default=o.config)
+    known = [one.record.config for one in o.others.values()] + ([o.ledger.config] if o.ledger else [])
+    newest = max(known, key=lambda one: one.version, default=o.config)
     if newest.version <= o.config.version:
         return record
     if newest.primary == o.name or (o.name in newest.admitted and record.last_followed < newest.term):
@@ -136,7 +137,7 @@ def standby_quorum(o: Observation) -> Quorum:
     """
     if election.has_won(o):
         return o.record.enforced
-    return election.first_quorums(o)[0] if o.config.includes(o.name) else ALONE
+    return election.first_quorums(o)[0] if election.may_stand(o) else ALONE
 
 
 def quorum(o: Observation) -> Quorum | Unknown:

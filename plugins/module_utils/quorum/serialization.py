@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Any
 
-from ...common.unknown import Unknown
+from ..common.unknown import Unknown
 from .model import Configuration, Data, Postgres, Quorum, Record, Report
 
 CHECKSUM = "checksum"

@@ -8,8 +8,8 @@ They are hints. A wrong score can delay a failover, but only an election permits
 
 from __future__ import annotations
 
-from . import decide, election
-from .model import Data, Observation, Postgres
+from ..quorum import decide, election
+from ..quorum.model import Data, Observation, Postgres
 
 SCORE, STATUS, DATA_STATUS = "master-postgresql", "postgresql-status", "postgresql-data-status"
 CURRENT, PRIORITY = "pgha-current", "pgha-priority"

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of the resource agent's protocol. See docs/adr/resource-agent.md.
+"""The state of the protocol by which several nodes elect a primary, and change the standbys that it waits for.
+
+The resource agent runs it under Pacemaker (docs/adr/resource-agent.md), and pgha-agent with etcd
+(docs/adr/more-than-two-nodes.md).
 
 Pure. WAL positions are byte offsets.
 """
@@ -12,7 +15,7 @@ import enum
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from ...common.unknown import Unknown
+from ..common.unknown import Unknown
 
 
 class Postgres(enum.StrEnum):
@@ -22,7 +25,7 @@ class Postgres(enum.StrEnum):
     STANDBY = "standby"
     PRIMARY = "primary"
     UNMANAGED = "unmanaged"
-    """It runs, but Pacemaker has not started or probed it, or is stopping it."""
+    """It runs, but the cluster manager has not started or probed it, or is stopping it."""
 
 
 class Data(enum.StrEnum):
@@ -104,6 +107,20 @@ class Configuration:
     def includes(self, name: str) -> bool:
         """Return whether a node is the primary, or a voter of every quorum."""
         return name == self.primary or all(name in quorum.voters for quorum in self.quorums)
+
+
+@dataclass(frozen=True)
+class Ledger:
+    """The value of the key in etcd. Each change is a compare-and-swap.
+
+    :ivar term: the last term that a node has claimed.
+    :ivar candidate: that node.
+    :ivar config: the last configuration that a primary has registered while it held the last term.
+    """
+
+    term: int = 0
+    candidate: str = ""
+    config: Configuration = field(default_factory=Configuration)
 
 
 @dataclass(frozen=True)
@@ -202,17 +219,31 @@ class Policy:
     :ivar priority: this node's failover priority; 0 if it is never promoted.
     :ivar mode: ``sync``, ``strict`` or ``async``.
     :ivar tolerance: the seconds for which a standby may stall.
+    :ivar etcd: a :class:`Ledger` names the candidates, and not Pacemaker. The mode is then ``strict``.
+    :ivar zones: the zone of each of the nodes, in their order; empty without zones.
     """
 
     nodes: tuple[str, ...]
     priority: int = 1
     mode: str = "sync"
     tolerance: float = 5.0
+    etcd: bool = False
+    zones: tuple[str, ...] = ()
+
+    @property
+    def is_pair(self) -> bool:
+        """Whether there is no third node. With etcd one may be joining, which this node does not know yet."""
+        return len(self.nodes) == 2 and not self.etcd
+
+    def share_zone(self, one: str, other: str) -> bool:
+        """Return whether two nodes are known to be in one zone."""
+        zones = dict(zip(self.nodes, self.zones, strict=False))
+        return one in zones and zones[one] == zones.get(other)
 
     @property
     def uses_lease(self) -> bool:
         """Whether a primary may drop a standby that has lost Corosync's quorum, without telling it."""
-        return len(self.nodes) == 2 and self.mode != "strict"
+        return self.is_pair and self.mode != "strict"
 
     @property
     def lease_seconds(self) -> float:
@@ -251,6 +282,7 @@ class Observation:
     :ivar proof: every commit after this position was confirmed by the enforced quorum; None until that is proven.
     :ivar leased: Corosync has confirmed its quorum recently, and without a gap since its token was made.
     :ivar unpromoted: PostgreSQL has stopped, and is proven not to have been promoted since this node won the term.
+    :ivar ledger: as last read from etcd, however long ago; None if it is missing or not trusted.
     """
 
     policy: Policy
@@ -267,6 +299,7 @@ class Observation:
     senders: Mapping[str, Sender] = field(default_factory=dict)
     leased: bool = False
     unpromoted: bool = False
+    ledger: Ledger | None = None
 
     @property
     def name(self) -> str:
@@ -282,6 +315,11 @@ class Observation:
     def config(self) -> Configuration:
         """The newest configuration that this node has stored."""
         return self.own.record.config
+
+    @property
+    def registered(self) -> bool:
+        """Whether etcd has taken this configuration, so that every later candidate starts from it."""
+        return self.ledger is not None and self.ledger.config.version == self.config.version
 
     @property
     def primary_runs(self) -> bool:

@@ -11,12 +11,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ...common.durations import Durations
-from ...postgres.local.disk_probe import HANG_SECONDS
-from ...postgres.local.upstream_probe import GAP_SECONDS
-from ...postgres.local.write_probe import WriteResult
-from . import attributes, election, primary
-from .model import Observation, Postgres
+from ..common.durations import Durations
+from ..postgres.local.disk_probe import HANG_SECONDS
+from ..postgres.local.upstream_probe import GAP_SECONDS
+from ..postgres.local.write_probe import WriteResult
+from ..quorum import election, primary
+from ..quorum.model import Observation, Postgres
+from . import attributes
 
 ERROR_SECONDS = 5.0
 """A query that fills the disk with temporary files frees them sooner."""

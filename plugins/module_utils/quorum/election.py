@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Who may become the primary: a node that is proven to have every acknowledged commit.
 
-Pacemaker chooses the candidate, once the old primary is stopped or fenced. Pure.
+Pacemaker chooses the candidate, once the old primary is stopped or fenced. With etcd, a node claims the term. Pure.
 """
 
 from __future__ import annotations
@@ -38,7 +38,13 @@ def _elects(config: Configuration, quorum: Quorum, voted: AbstractSet[str], cove
 
 def may_have_been_dropped(o: Observation) -> bool:
     """Return whether this is the only standby, and was away: a primary drops a fenced one without telling it."""
-    return any(len(quorum.voters) == 1 for quorum in o.config.quorums) and not holds_admission(o)
+    single = any(len(quorum.voters) == 1 for quorum in o.config.quorums)
+    return single and not o.policy.etcd and not holds_admission(o)
+
+
+def may_stand(o: Observation) -> bool:
+    """Return whether this node can be a candidate. With etcd that includes a standby that commits do not wait for."""
+    return o.policy.etcd or o.config.includes(o.name)
 
 
 def is_elected(o: Observation, voted: AbstractSet[str] = frozenset(), covered: AbstractSet[str] = frozenset()) -> bool:
@@ -47,7 +53,7 @@ def is_elected(o: Observation, voted: AbstractSet[str] = frozenset(), covered: A
     :param covered: the voters that have no WAL that this node lacks.
     """
     config = o.config
-    if o.record.data is not Data.COMPLETE or not config.includes(o.name):
+    if o.record.data is not Data.COMPLETE or not may_stand(o):
         return False
     voted, covered = {o.name, *voted}, {o.name, *covered}
     if config.primary not in covered and may_have_been_dropped(o):
@@ -95,9 +101,11 @@ def first_quorums(o: Observation) -> tuple[Quorum, ...]:
     # Every election includes the only standby, so its own record keeps the others from winning one.
     if [quorum.voters for quorum in config.quorums] == [(o.name,)] and o.policy.mode != "strict":
         return (ALONE,)
-    return tuple(
-        replace(quorum, voters=tuple(sorted({config.primary, *quorum.voters} - {o.name}))) for quorum in config.quorums
+    exchanged = (
+        Quorum(tuple(sorted({config.primary, *quorum.voters} - {o.name})), quorum.waits or o.policy.etcd)
+        for quorum in config.quorums
     )
+    return tuple(exchanged)
 
 
 def _without_unaware_standbys(o: Observation, electors: AbstractSet[str]) -> tuple[Quorum, ...]:
@@ -122,7 +130,7 @@ def _as_primary(record: Record, config: Configuration) -> Record:
 
 def _won(o: Observation, electors: AbstractSet[str]) -> Record:
     record, old = o.record, o.config
-    lossy = old.primary != o.name and not old.synchronous
+    lossy = old.primary != o.name and not (old.synchronous or o.policy.etcd)
     config = Configuration(
         record.term,
         primary=o.name,
@@ -130,7 +138,7 @@ def _won(o: Observation, electors: AbstractSet[str]) -> Record:
         parent=o.own.position[0] if o.own.position else record.last_followed,
         lossy_term=record.term if lossy else old.lossy_term,
     )
-    return replace(_as_primary(record, config), electors=tuple(sorted(electors)))
+    return replace(_as_primary(record, config), electors=() if o.policy.etcd else tuple(sorted(electors)))
 
 
 def forced(record: Record, name: str, highest_term: int) -> Record:
@@ -157,19 +165,28 @@ def has_won(o: Observation) -> bool:
 
 
 def may_promote(o: Observation) -> bool:
-    """Return whether this node has won, and its electors know that."""
-    return o.own.candidate and has_won(o) and not o.record.electors
+    """Return whether this node has won, and its electors or etcd know that. The operator's order needs neither."""
+    known = o.registered or o.config.lossy_term == o.config.term if o.policy.etcd else not o.record.electors
+    return o.own.candidate and has_won(o) and known
 
 
 def _knows_result(o: Observation, elector: str) -> bool:
     return elector in o.others and o.others[elector].record.config.term == o.config.term
 
 
+def has_open_ballot(record: Record, name: str) -> bool:
+    """Return whether a node has voted for itself in a term that has no primary yet."""
+    return record.vote == name and record.term > record.config.term
+
+
 def _with_ballot(o: Observation) -> Record:
     """Start a new term, unless this node's last ballot is still open."""
     record, others = o.record, [one.record for one in o.others.values()]
+    if o.policy.etcd:
+        claimed = o.ledger.term if o.ledger and o.ledger.candidate == o.name else 0
+        return replace(record, term=claimed, vote=o.name) if claimed > record.term else record
     contested = any(one.term > record.term or (one.term == record.term and one.vote != o.name) for one in others)
-    if record.vote == o.name and record.term > record.config.term and not contested:
+    if has_open_ballot(record, o.name) and not contested:
         return record
     return replace(record, term=max(one.term for one in (record, *others)) + 1, vote=o.name)
 
@@ -177,7 +194,7 @@ def _with_ballot(o: Observation) -> Record:
 def _has_stopped_streaming(o: Observation, voter: Report) -> bool:
     """Return whether a voter can confirm no commit, of the old term or the new one, that its report does not show."""
     # With two nodes there is no third that its report could mislead, and release 0.3.0 does not always tell.
-    return voter.detached or (len(o.policy.nodes) == 2 and o.config.primary == o.name)
+    return voter.detached or (o.policy.is_pair and o.config.primary == o.name)
 
 
 def campaign(o: Observation) -> Record:
@@ -186,6 +203,8 @@ def campaign(o: Observation) -> Record:
         known = all(_knows_result(o, elector) for elector in o.record.electors)
         return replace(o.record, electors=()) if known else o.record
     o = replace(o, own=replace(o.own, record=_with_ballot(o)))
+    if not has_open_ballot(o.record, o.name):
+        return o.record
     votes = [one for one in _votes(o) if _has_stopped_streaming(o, one)]
     voted, covered = {one.name for one in votes}, {one.name for one in votes if is_covered(o, one)}
     if not is_elected(o, voted, covered) or (donor(o) and o.candidate_for < CATCH_UP_SECONDS):
@@ -200,7 +219,7 @@ def give_way(o: Observation) -> Record:
     """
     record, config = o.record, o.config
     holds = config.primary == o.name and not config.start and record.follows == config.term
-    if not (holds and o.unpromoted and len(o.policy.nodes) == 2):
+    if not (holds and o.unpromoted and o.policy.is_pair):
         return record
     record = replace(record, follows=0, wal_term=config.parent, electors=())
     before = replace(o, own=replace(o.own, record=record))
@@ -232,7 +251,7 @@ def vote(o: Observation) -> Record:
     )
     # The voters may elect another node meanwhile, so a win does not keep until the next request to promote.
     unused = has_won(o) and o.config.quorums != (ALONE,)
-    if unused or record.electors or (record.vote == o.name and record.term > o.config.term):
+    if unused or record.electors or has_open_ballot(record, o.name):
         # Its own promotion was given up, which releases its voters.
         return replace(record, term=record.term + 1, vote="", electors=())
     ballots = [

@@ -9,15 +9,14 @@ from dataclasses import asdict, replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import seeded
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import (
-    attributes,
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import attributes, operator
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import (
     decide,
     election,
     primary,
     serialization,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import (
     ALONE,
     Configuration,
     Data,

@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ...common.unknown import Unknown
+from ..common.unknown import Unknown
 from .election import adopted, is_admitted
 from .model import ALONE, Observation, Postgres, Quorum, Record, Sender
 
@@ -43,13 +43,17 @@ def _follows(o: Observation, name: str) -> bool:
 
 
 def wanted(o: Observation) -> Quorum:
-    """Return the quorum of the standbys that keep up. In strict mode it never becomes empty."""
+    """Return the quorum of the standbys that keep up: those in other zones, if there are any.
+
+    In strict mode it never becomes empty, unless no other node is left.
+    """
     nodes = [name for name in sorted(o.policy.nodes) if name != o.name]
     present = [name for name in nodes if name in o.record.enforced.voters]
     joining = [name for name in nodes if _follows(o, name) and _sender(o, name).close]
     voters = [name for name in nodes if name in (*present, *joining) and _keeps_up(o, name)]
-    if not voters and o.policy.mode == "strict":
-        voters = present
+    voters = [name for name in voters if not o.policy.share_zone(o.name, name)] or voters
+    if not voters and nodes and o.policy.mode == "strict":
+        voters = present or list(o.record.enforced.voters if o.policy.etcd else ())
     return Quorum(tuple(voters), waits=bool(voters) and o.policy.mode != "async")
 
 
@@ -70,12 +74,17 @@ def _has_stored(o: Observation, name: str) -> bool:
     return theirs.config.version == o.config.version and theirs.promised <= o.config.term
 
 
+def voters_have_stored(o: Observation) -> bool:
+    """Return whether enough voters of the first quorum still support this primary, and have its configuration."""
+    old = o.config.quorums[0]
+    return sum(_has_stored(o, name) for name in old.voters) >= old.size
+
+
 def old_quorum_is_retired(o: Observation) -> bool:
     """Return whether every election by the first quorum would learn of the current configuration."""
     old = o.config.quorums[0]
-    if len(old.voters) == 1 and _cannot_take_over(o, old.voters[0]):
-        return True
-    return sum(_has_stored(o, name) for name in old.voters) >= old.size
+    dropped = len(old.voters) == 1 and _cannot_take_over(o, old.voters[0])
+    return o.registered or dropped or voters_have_stored(o)
 
 
 def blocking(o: Observation) -> list[str]:
@@ -99,7 +108,8 @@ def new_quorum_is_complete(o: Observation) -> bool:
 
 def _admitted(o: Observation) -> dict[str, str]:
     admitted = {}
-    for name in (name for name in o.record.enforced.voters if _keeps_up(o, name)):
+    standbys = sorted(set(o.policy.nodes) - {o.name}) if o.policy.etcd else o.record.enforced.voters
+    for name in (name for name in standbys if _keeps_up(o, name)):
         report = o.others.get(name)
         if report is None:
             admitted[name] = o.config.admitted.get(name, "")

@@ -6,10 +6,10 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import ALONE, Sender
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.sickness import Condition, Signs, Triage
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.sickness import Condition, Signs, Triage
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
-from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.ocf.core.test_decisions import seen_by
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import ALONE, Sender
+from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.quorum.test_decisions import seen_by
 
 PRIMARY, STANDBY = (seen_by(name, "ab", setting="") for name in "ab")
 STALL, ERROR = WriteResult(False, "stall", stalled_for=3), WriteResult(False, "error")

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node asks of etcd, where that takes the place of Pacemaker. See docs/adr/more-than-two-nodes.md.
+
+Each function returns a new value for the key. That may be written only if the key still has the observed one. Pure.
+"""
+
+from __future__ import annotations
+
+from . import primary
+from .model import Data, Ledger, Observation, Postgres
+
+
+def claim(o: Observation) -> Ledger | None:
+    """Start an election. From then on the old primary can register nothing, so the quorums in the key are its last."""
+    if o.ledger is None:
+        return None
+    highest = max(o.ledger.term, *(one.record.term for one in (o.own, *o.others.values())))
+    return Ledger(highest + 1, o.name, o.ledger.config)
+
+
+def registration(o: Observation) -> Ledger | None:
+    """Register the configuration of a winner or a primary; None if etcd has it, or the term has ended."""
+    config, ledger = o.config, o.ledger
+    if ledger is None or config.primary != o.name or o.record.data is not Data.COMPLETE:
+        return None
+    holds = ledger.term < config.term or (ledger.term, ledger.candidate) == (config.term, o.name)
+    return Ledger(config.term, o.name, config) if holds and config.version > ledger.config.version else None
+
+
+def enrolment(o: Observation) -> Ledger | None:
+    """Create the key, or replace one that was wiped or rolled back; None unless this is certainly the primary.
+
+    The lost key may have recorded a later term. Its voters would then no longer support this one.
+    """
+    config = o.config
+    leads = o.own.postgres is Postgres.PRIMARY and config.primary == o.name and o.record.data is Data.COMPLETE
+    return Ledger(config.term, o.name, config) if leads and primary.voters_have_stored(o) else None
+
+
+def term_has_ended(o: Observation) -> bool:
+    """Return whether a node has claimed a term after the one that this node knows."""
+    return o.ledger is not None and o.ledger.term > o.config.term
