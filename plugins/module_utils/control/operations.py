@@ -119,14 +119,12 @@ class Rebuild:
 
 
 def _copy_options(node: NodeConfig, manager: Manager, request: Rebuild) -> dict[str, Any]:
-    options = {name: option.get("default") for name, option in standby.ARGUMENTS.items()} | node.standby
+    options = {name: option.get("default") for name, option in standby.ARGUMENTS.items()}
+    options |= node.standby_of(manager.wait_for_primary() if node.follows_by_name else "")
     options |= {"rewind": True, "replace_foreign": request.after_restore}
     options["force"] = request.how != "cheapest" or request.after_restore
     if request.max_rate is not None:
         options["max_rate"] = request.max_rate
-    if node.patroni:
-        # It has no VIP.
-        options["host"] = node.peers[manager.wait_for_primary()]
     return options
 
 

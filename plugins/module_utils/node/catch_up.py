@@ -136,10 +136,8 @@ def of_node(config: NodeConfig, primary: str, archive: WalArchive) -> CatchUp:
 
     :param primary: the name of the primary.
     """
-    given: dict[str, Any] = {"sslmode": "verify-ca", **config.standby}
+    given: dict[str, Any] = {"sslmode": "verify-ca", **config.standby_of(primary)}
     login = {key: given[key] for key in CONNECTION if given.get(key) is not None}
-    if config.patroni:
-        login["host"] = config.peers[primary]
     data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
     return CatchUp(data, binaries, config.instance.login(), login, given["slot"], archive)
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..common.errors import PghaError
 from ..common.settings_file import known_fields, read_settings
 from ..migrations import instance_files
 from ..postgres.instance import Instance
@@ -65,6 +66,24 @@ class NodeConfig:
     proxies: list[dict[str, Any]] = field(default_factory=list)
     vips: list[dict[str, Any]] = field(default_factory=list)
     packages: list[str] = field(default_factory=list)
+
+    @property
+    def election(self) -> bool:
+        """Whether pgha-agent elects the primary through etcd, as it does unless there are exactly two nodes."""
+        return self.agent and len(self.peers) not in (0, 2)
+
+    @property
+    def follows_by_name(self) -> bool:
+        """Whether no fixed address leads to the primary. Otherwise that is a VIP, or the only other node."""
+        return self.patroni or self.election
+
+    def standby_of(self, primary: str) -> dict[str, Any]:
+        """Return the arguments of pg_standby for copying from this primary."""
+        if not self.follows_by_name:
+            return dict(self.standby)
+        if primary not in self.peers:
+            raise PghaError(f"{self.name} does not know the primary {primary}.", next_step="run the deploy playbook")
+        return {**self.standby, "host": self.peers[primary]}
 
     @property
     def membership_unit(self) -> str:

@@ -24,6 +24,9 @@ IDENTITY = ("host", "port", "user", "application_name")
 def _restore_upstream(data: Path, settings: Path) -> list[str]:
     """For a standby of pgha-agent, which keeps its connection in that same file. A deploy sets its timeouts."""
     agent, path = read_settings(settings, dict), data / auto_conf.NAME
+    if "nodes" in agent:
+        # The upstream changes with each election, and only the agent knows when a standby may follow it.
+        return []
     with acting_as(OWNER):
         values = {name: line.value for name, line in conf_lines.in_effect(conf_lines.read(path, data)).items()}
         has, wanted = (conninfo.parameters(text) for text in (values.get("primary_conninfo", ""), agent["conninfo"]))

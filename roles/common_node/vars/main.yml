@@ -17,9 +17,10 @@ __common_node_standby:
   bin_directory: "{{ postgresql_bin_directory }}"
   wal_directory: "{{ postgresql_wal_directory or none }}"
   config_file: "{{ postgresql_config_directory }}/postgresql.conf"
+  # Where no fixed address leads to the primary, the node asks its cluster manager.
   host: >-
     {{ pgha_topology.peers[pgha_topology.database | difference([inventory_hostname]) | first]
-    if __common_node_stack.agent else pgha_topology.primary_address }}
+    if __common_node_stack.agent and pgha_topology.database | length == 2 else pgha_topology.primary_address }}
   port: "{{ postgresql_port | int }}"
   user: "{{ postgresql_replication_user }}"
   catalog_user: "{{ postgresql_rewind_user }}"

@@ -167,7 +167,7 @@ class Rehearsal:
         yield from host.programs(config)
         yield from host.services(config, config.deploy_record)
         yield from host.mounts(config)
-        if config.agent:
+        if config.agent and not config.election:
             yield from self._unless_recent(
                 "sudo", _stamps(*SUDO_FILES), lambda: host.privileged_helper(config, self._runner)
             )

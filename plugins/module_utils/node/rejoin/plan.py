@@ -37,7 +37,7 @@ REBUILD = "run rebuild_standby.yml"
 class Situation:
     """What the cluster manager knows about this node.
 
-    :ivar needed: it is a former primary that is kept stopped.
+    :ivar needed: it is kept stopped, as a former primary or as a standby that is ahead of the new primary.
     :ivar doubt: why its diverged WAL may hold an acknowledged commit; empty if it provably holds none.
     :ivar obstacle: why it cannot rejoin at the moment.
     """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The service pgha-rejoin: one attempt to make this former primary a standby."""
+"""The service pgha-rejoin: one attempt to make this former primary, or a diverged standby, follow the primary."""
 
 from __future__ import annotations
 
@@ -44,13 +44,13 @@ def attempt(
         if isinstance(before, Unknown):
             LOG.error("%s; %s", before.reason, plan.REBUILD)
             return False
-        _view, situation = manager.read(resuming=before.unfinished)
+        view, situation = manager.read(resuming=before.unfinished)
         if not plan.decide(situation, config.rejoin, before, time.time())[1]:
             return True
-        given = {**config.standby, "clone": config.rejoin == "clone", "wal_of": config.cluster}
-        given["waited"] = plan.waited(before, time.time())
         attempts = before.attempts
         try:
+            given = {**config.standby_of(view.primary), "clone": config.rejoin == "clone", "wal_of": config.cluster}
+            given["waited"] = plan.waited(before, time.time())
             needed = execute(data.check, given)
             LOG.warning("%s", needed)
             # Counted first, so that a node that crashes during each attempt reaches the limit too.

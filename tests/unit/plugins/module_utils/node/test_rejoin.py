@@ -9,6 +9,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.config import No
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import data, plan, run
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.plan import Ledger, Situation
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import ManagerView
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
 
 NEEDED = Situation(needed=True)
@@ -51,7 +52,9 @@ def attempt(directory, situation=NEEDED, **errors):
         return name
 
     manager = SimpleNamespace(
-        read=lambda **_: (None, situation), leave=lambda automatic: step("leave"), join=lambda: step("join")
+        read=lambda **_: (ManagerView(primary="n2"), situation),
+        leave=lambda automatic: step("leave"),
+        join=lambda: step("join"),
     )
     run.attempt(NodeConfig("demo", "n1", "vote", rejoin="rewind"), manager, ledger, lambda one, _: step(one.__name__))
     return steps, ledger.read()
@@ -60,6 +63,16 @@ def attempt(directory, situation=NEEDED, **errors):
 def test_an_attempt_is_counted_before_anything_changes(tmp_path):
     steps, ledger = attempt(tmp_path)
     assert (steps, ledger.outcome) == ([("check", 0), ("leave", 1), ("converge", 1), ("join", 1)], plan.DONE)
+
+
+@pytest.mark.parametrize(("nodes", "source"), [(2, "configured"), (3, "10.0.0.3")])
+def test_with_more_than_two_nodes_the_source_is_the_primary_of_the_moment(tmp_path, nodes, source):
+    peers = {f"n{number}": f"10.0.0.{number}" for number in range(1, nodes + 1)}
+    config = NodeConfig("demo", "n1", "vote", agent=True, rejoin="rewind", peers=peers, standby={"host": "configured"})
+    view, sources = ManagerView(primary=f"n{nodes}"), []
+    manager = SimpleNamespace(read=lambda **_: (view, NEEDED), leave=lambda automatic: None, join=lambda: None)
+    run.attempt(config, manager, LedgerFile(tmp_path), lambda _, given: sources.append(given["host"]) or "")
+    assert sources == [source, source]
 
 
 def test_the_proof_is_checked_again_under_the_lock(tmp_path):
