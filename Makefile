@@ -52,7 +52,7 @@ $(READY): requirements.txt .python-version
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|cloud|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=three|pacemaker|keepalived|vote|cloud|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
 	$(PLAY) tests/lab.yml

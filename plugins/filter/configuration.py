@@ -41,6 +41,7 @@ from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..module_utils.inventory.service import export_primitives
 from ..module_utils.inventory.topology import known_ids, numbered, patroni_layout, servers_of, topology
 from ..module_utils.inventory.variables import canonical, canonical_server
+from ..module_utils.model.capabilities import capabilities_of
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.postgres.config.hba_file import entries
 from ..module_utils.stacks.registry import stack_named
@@ -110,11 +111,13 @@ class Resolver:
     def topology(self) -> dict[str, Any]:
         """Return the nodes, peers, addresses and fence devices."""
         ids = known_ids(self._hostvars, self._group("database"), self["stack"])
-        return cluster_topology(self["servers"], self["networks"], self["virtual_addresses"], ids)
+        found = cluster_topology(self["servers"], self["networks"], self["virtual_addresses"], ids)
+        return {**found, "fence_devices": []} if self["capabilities"]["election"] else found
 
     def capabilities(self) -> dict[str, bool | str]:
-        """Return what the stack can do."""
-        return asdict(stack_named(self["stack"]).capabilities)
+        """Return what the stack can do with these nodes."""
+        nodes = set(self._group("database")) - {self["leaving"]}
+        return asdict(capabilities_of(stack_named(self["stack"]).name, len(nodes)))
 
     def timeouts(self) -> dict[str, Any]:
         """Return the timeouts. hostvars has only explicit values, and not the role defaults, which refer to these."""
@@ -275,6 +278,7 @@ class Resolver:
             "fenced": topology["database"] if self["watchdog"] else with_device,
             "accept_split_brain": self["accept_split_brain"],
             "etcd": bool(self["etcd"]),
+            "zones": topology["zones"],
             "command": how_to_call(playbooks, program, sources, self["playbook_options"], os.environ.get("PWD")),
         }
 

@@ -17,7 +17,6 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.text.endpoint import endpoint
 
-SIZE = 3
 PORT, PEER_PORT = 2479, 2480
 """Not etcd's usual ports, which another etcd on the host may have."""
 

@@ -327,8 +327,8 @@ _CLUSTER = {
     ),
     "etcd": Variable(
         "dict",
-        "Runs [etcd](../guides/etcd.md) on three hosts. On `vote` it makes fence devices optional, and on a new "
-        "`patroni` cluster it replaces ZooKeeper. `true` selects the defaults. Clusters that share a witness need "
+        "Runs [etcd](../guides/etcd.md). On `vote` it makes fence devices optional and allows one to seven nodes. On a "
+        "new `patroni` cluster it replaces ZooKeeper. `true` selects the defaults. Clusters that share a witness need "
         "different ports.",
         readers.etcd,
         default={},
@@ -635,10 +635,20 @@ _HOST = {
     "failover_priority": Variable(
         "int",
         "From 0 to 100. A failover or switchover prefers the standby with the highest number, which first fetches the "
-        "WAL that it lacks. A node with 0 is never promoted, but commits still wait for it.",
+        "WAL that it lacks. A node with 0 is never promoted, but commits still wait for it. On `vote` it needs three "
+        "or more nodes.",
         spellings.integer,
         default=1,
-        stacks=("pacemaker",),
+        stacks=("pacemaker", "vote"),
+    ),
+    "zone": Variable(
+        "str",
+        "The zone, room or rack of a node or the witness; it needs `pgha_etcd`. A commit then waits for a standby in "
+        "another zone than the primary's. Set it on all of these hosts or on none. No zone of several may hold most "
+        "of them.",
+        spellings.text,
+        default="",
+        stacks=("vote",),
     ),
     "disk": Variable(
         "path",

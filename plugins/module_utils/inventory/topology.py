@@ -33,7 +33,7 @@ MAX_LINKS = 8
 
 VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replication"}
 
-PRIORITY = "pgha_failover_priority"
+PRIORITY, ZONE = "pgha_failover_priority", "pgha_zone"
 # The role variables and PostgreSQL settings that validation checks.
 ROLE_VARIABLES = (*timeout_rules.VARIABLES, "corosync_settings")
 SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT, *OWNED_SETTINGS}
@@ -82,6 +82,7 @@ def servers_of(
                     "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
                     "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
                     **({"failover_priority": variables[PRIORITY]} if PRIORITY in variables else {}),
+                    **({"zone": variables[ZONE]} if ZONE in variables else {}),
                     **({"proxy": True} if name in proxy else {}),
                     **({"backup": True} if name in backup else {}),
                 }
@@ -216,6 +217,7 @@ def topology(
         "database": [server["name"] for server in database],
         "vote": vote[0]["name"] if vote else None,
         "vote_address": _vote_address(vote[0], database) if vote else None,
+        "zones": {server["name"]: server["zone"] for server in (*database, *vote) if server.get("zone")},
         "links": links,
         "nodes": _nodes(database, links, known or {}),
         "hosts": [

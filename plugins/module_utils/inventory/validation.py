@@ -23,7 +23,7 @@ from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .backup.rules import backup_problems
-from .failover.etcd_layout import etcd_problems
+from .failover.etcd_layout import etcd_problems, zone_problems
 from .failover.fencing_rules import devices, fence_devices, reservations, shared_devices, watchdog_problems
 from .failover.timeout_rules import timing, timing_warnings
 from .network.ports import node_services
@@ -147,6 +147,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
             yield Problem("pgha_packages", f"{package!r} is not the name of a package, such as postgresql-17-cron")
     yield from watchdog_problems(inventory, stack)
     yield from etcd_problems(inventory, stack)
+    yield from zone_problems(inventory, stack)
     yield from site_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
@@ -159,13 +160,14 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
 def priority_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     """Check that each priority is a number in range, and that some node can be the primary."""
     default, priorities = default_of("failover_priority"), []
+    unused = stack.inventory_rules.without_priorities(inventory)
     for node in inventory.nodes:
         written, where = node.get("failover_priority"), f"{node.get('name')}: {PRIORITY}"
         priorities.append(priority := default if spellings.is_empty(written) else spellings.integer(written))
         if not is_number_in(priority, range(MAX_PRIORITY + 1)):
             yield Problem(where, f"{written!r} is not a whole number from 0 to {MAX_PRIORITY}")
-        elif priority != default and not stack.inventory_rules.has_priorities:
-            yield Problem(where, f"has no effect on the stack {stack.name}; remove it")
+        elif priority != default and unused:
+            yield Problem(where, f"has no effect {unused}; remove it")
     if priorities and all(priority == 0 for priority in priorities):
         yield Problem(PRIORITY, "is 0 on every node, so none could be the primary")
 
@@ -228,7 +230,7 @@ def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> 
     """Describe the cluster that a valid inventory defines, for the operator."""
     inventory, rules = Inventory(servers, with_defaults(values)), stack_named(values["stack"]).inventory_rules
     nodes = ", ".join(str(node["name"]) for node in inventory.nodes)
-    fenced = ", ".join(str(server["name"]) for server in servers if server.get("fence_devices"))
+    fenced = ", ".join(rules.fenced(inventory))
     if inventory.values["watchdog"]:
         fenced = f"{fenced}, then the watchdogs" if fenced else "the watchdogs"
     data, vips = rules.describe_data(inventory), inventory.values["virtual_addresses"]

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 
 @dataclass(frozen=True)
@@ -16,6 +16,7 @@ class Capabilities:
     :ivar streaming: each node has its own data directory, kept current by streaming replication. Otherwise there is
         one data directory, on a disk that moves with the service.
     :ivar agent: pgha-agent runs on the nodes and connects to PostgreSQL.
+    :ivar election: those agents elect the primary through etcd. Otherwise they are a pair, with a witness.
     :ivar corosync: Corosync provides membership and quorum.
     :ivar scalable: the cluster can have more than two database nodes.
     :ivar always_starts_as_standby: the cluster manager starts even a former primary as a standby, so a node that is
@@ -31,6 +32,7 @@ class Capabilities:
     manager: str = "pacemaker"
     streaming: bool = True
     agent: bool = False
+    election: bool = False
     corosync: bool = False
     scalable: bool = False
     always_starts_as_standby: bool = False
@@ -58,4 +60,12 @@ CAPABILITIES = {
         major_upgrade=False,
     ),
 }
-"""By stack."""
+"""By stack. :func:`capabilities_of` also considers the number of nodes."""
+
+_ELECTION = replace(_AGENT, election=True, scalable=True, always_starts_as_standby=True, failover_needs_quorum=True)
+_UNLESS_A_PAIR = {"vote": _ELECTION}
+
+
+def capabilities_of(stack: str, nodes: int) -> Capabilities:
+    """Return what a cluster with that many database nodes can do."""
+    return CAPABILITIES[stack] if nodes == 2 else _UNLESS_A_PAIR.get(stack, CAPABILITIES[stack])

@@ -28,6 +28,7 @@ class ClusterConfig:
     :ivar command: the operator's ``ansible-playbook`` command, up to the name of the playbook.
     :ivar hba_bypasses: the rules of ``postgresql_hba`` that a proxy cannot enforce.
     :ivar etcd: ``pgha_etcd`` is on.
+    :ivar zones: the zone of each node and of the witness; empty without ``pgha_zone``.
     """
 
     name: str = ""
@@ -40,6 +41,7 @@ class ClusterConfig:
     hba_bypasses: tuple[str, ...] = ()
     accept_hba_bypass: bool = False
     etcd: bool = False
+    zones: Mapping[str, str] = field(default_factory=dict)
 
     def play(self, playbook: str, target: str = "") -> str:
         """Return the command that runs a playbook. Every advised playbook command is built here."""

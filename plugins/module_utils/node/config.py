@@ -43,6 +43,7 @@ class NodeConfig:
         Also its ``program``, whether clients connect there (``entry``), and whether it takes ``writes``.
     :ivar vips: the same for the nodes' VIPs.
     :ivar packages: those of ``pgha_packages``.
+    :ivar zones: the zone of each node and of the witness; empty without ``pgha_zone``.
     """
 
     cluster: str
@@ -66,6 +67,7 @@ class NodeConfig:
     proxies: list[dict[str, Any]] = field(default_factory=list)
     vips: list[dict[str, Any]] = field(default_factory=list)
     packages: list[str] = field(default_factory=list)
+    zones: dict[str, str] = field(default_factory=dict)
 
     @property
     def election(self) -> bool:

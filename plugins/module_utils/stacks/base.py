@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ..model.advice import ADVICE, Advice
-from ..model.capabilities import CAPABILITIES, Capabilities
+from ..model.capabilities import CAPABILITIES, Capabilities, capabilities_of
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.config import ClusterConfig
@@ -40,7 +40,7 @@ class Stack:
 
     @property
     def capabilities(self) -> Capabilities:
-        """What it can do."""
+        """What it can do with two nodes."""
         return CAPABILITIES[self.name]
 
     @property
@@ -65,7 +65,8 @@ class Stack:
 
     def cluster(self, config: ClusterConfig, manager: ManagerState, nodes: Iterable[NodeState]) -> ClusterState:
         """Assemble the state of a cluster of this stack."""
-        return ClusterState(self.name, self.capabilities, self.advice, config, manager, tuple(nodes))
+        nodes = tuple(nodes)
+        return ClusterState(self.name, capabilities_of(self.name, len(nodes)), self.advice, config, manager, nodes)
 
     def read(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
         """Parse the result of :func:`registry.collect`, and add the findings that are specific to this stack."""

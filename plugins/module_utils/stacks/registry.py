@@ -45,7 +45,7 @@ class KeepalivedStack(Stack):
 
 
 class VoteStack(Stack):
-    """pgha-agent decides on failover and moves the VIPs. A third host is the witness."""
+    """pgha-agent decides on failover and moves the VIPs. A witness or etcd breaks the tie."""
 
     name = "vote"
     inventory_rules = VoteRules()
@@ -83,6 +83,7 @@ def config_of(expected: Mapping[str, Any]) -> ClusterConfig:
         hba_bypasses=tuple(expected.get("hba_bypasses", ())),
         accept_hba_bypass=bool(expected.get("accept_hba_bypass")),
         etcd=bool(expected.get("etcd")),
+        zones=dict(expected.get("zones", {})),
     )
 
 

@@ -5,7 +5,7 @@
     call: agent.control.deploy.read_vips
     with: {path: /etc/pgha/agent.json}
   register: __common_agent_previous
-  when: __common_agent_relay | length > 0 and 'pgha-agent.service' in host_running.split()
+  when: __common_agent_moves_vips and 'pgha-agent.service' in host_running.split()
 
 - name: Install pgha-agent
   ansible.builtin.include_role:
@@ -19,7 +19,9 @@
     failover_agent_name: "{{ inventory_hostname }}"
     failover_agent_peer: "{{ __common_agent_peer }}"
     failover_agent_listen: "{{ __common_agent_addresses[inventory_hostname] }}"
-    failover_agent_peers: "{{ __common_agent_addresses[__common_agent_peer] }}"
+    failover_agent_peers: "{{ __common_agent_addresses.get(__common_agent_peer, []) }}"
+    failover_agent_nodes: "{{ __common_agent_nodes }}"
+    failover_agent_priority: "{{ pgha_config.failover_priority }}"
     failover_agent_port: "{{ __common_agent_port }}"
     failover_agent_secret: "{{ pgha_secrets.agent_key }}"
     failover_agent_strict: "{{ pgha_config.replication_mode == 'strict' }}"
@@ -39,7 +41,7 @@
     failover_agent_addresses: "{{ __common_agent_vips }}"
     failover_agent_conninfo: "{{ __common_agent_conninfo }}"
     failover_agent_slot: "{{ pgha_topology.slots[inventory_hostname] }}"
-    failover_agent_peer_slot: "{{ pgha_topology.slots[__common_agent_peer] }}"
+    failover_agent_peer_slot: "{{ pgha_topology.slots.get(__common_agent_peer, '') }}"
     failover_agent_hooks: "{{ pgha_config.hooks }}"
     failover_agent_etcd_members: "{{ pgha_config.etcd_layout.members | default({}) }}"
     failover_agent_etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
@@ -54,11 +56,11 @@
   changed_when: true
   loop: "{{ __common_agent_previous.vips | default([]) | difference(__common_agent_vip_addresses + pgha_topology.all_addresses) }}"
 
-# pgha-agent writes primary_conninfo only when it starts a standby.
+# In a pair, pgha-agent writes primary_conninfo only when it starts a standby.
 - name: Apply the replication timeouts to the running standby
   pgha.cluster._node:
     call: postgres.provision.set_standby_timeouts
     with:
       instance: {data_directory: "{{ postgresql_data_directory }}", port: "{{ postgresql_port }}"}
       options: "{{ __common_agent_timeouts.conninfo }}"
-  when: __common_agent_action == 'keep' and __common_agent_discovered.postgres.role | default('') == 'standby'
+  when: not __common_agent_elects and __common_agent_action == 'keep' and __common_agent_discovered.postgres.role | default('') == 'standby'

@@ -7,7 +7,7 @@
     tasks_from: collect_packages
   vars:
     __common_stack_roles: >-
-      {{ ['postgresql', 'fencing', 'failover_agent'] + ([] if __common_agent_relay else ['keepalived']) if inventory_hostname in pgha_topology.database
+      {{ ['postgresql', 'fencing', 'failover_agent'] + ([] if __common_agent_moves_vips else ['keepalived']) if inventory_hostname in pgha_topology.database
       else ['vote_relay'] if __common_agent_relay and inventory_hostname == pgha_topology.vote else [] }}
   when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep'
 

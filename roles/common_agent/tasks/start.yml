@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on both database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory. After an interruption,
+# Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory. After an interruption,
 # the state file of pgha-agent shows the next run where to continue.
 - name: Stop the PostgreSQL instance that the distribution started
   ansible.builtin.include_role:
@@ -42,7 +42,7 @@
     call: control.tasks.begin_first_term
   when: __common_agent_first_primary and not ansible_check_mode
 
-# If this deploy has let PostgreSQL start again, either node may become the primary.
+# If this deploy has let PostgreSQL start again, any node may become the primary.
 - name: Wait for the primary of a cluster that was down
   pgha.cluster._node:
     call: agent.control.deploy.look_for_primary

@@ -7,8 +7,12 @@ __common_agent_timeouts: "{{ stack_keepalived_timeouts | default(none | pgha.clu
 # The node state, as the stack role has stored it.
 __common_agent_discovered: "{{ lookup('ansible.builtin.vars', 'stack_' ~ pgha_config.stack ~ '_discovered', default={}) }}"
 
-__common_agent_peer: "{{ pgha_topology.database | difference([inventory_hostname]) | first }}"
-# The addresses of each node, in the same order on both, and its address on the client network.
+__common_agent_elects: "{{ pgha_config.capabilities.election }}"
+# Otherwise keepalived does.
+__common_agent_moves_vips: "{{ __common_agent_elects or __common_agent_relay | length > 0 }}"
+# The other node of a pair.
+__common_agent_peer: "{{ '' if __common_agent_elects else pgha_topology.database | difference([inventory_hostname]) | first }}"
+# The addresses of each node, in the same order on all, and its address on the client network.
 __common_agent_addresses: "{{ pgha_topology.nodes | items2dict(key_name='name', value_name='addresses') }}"
 __common_agent_public: "{{ pgha_topology.hosts | items2dict(key_name='name', value_name='address') }}"
 __common_agent_fenced: "{{ pgha_topology.fence_devices | map(attribute='server') | unique }}"
@@ -22,11 +26,21 @@ __common_agent_settings: >-
   | combine(failover_agent_postgresql_settings | default({}), {'synchronous_standby_names': '', 'synchronous_commit': 'on'}) }}
 
 # primary_conninfo of this node. It holds no secret: the password is in the password file. The timeouts derive from the failure tolerance.
+# With an election, pgha-agent adds the primary and its own name.
 __common_agent_conninfo: >-
-  {{ ['host=' ~ pgha_topology.peers[__common_agent_peer], 'port=' ~ postgresql_port,
-  'user=' ~ postgresql_replication_user, 'application_name=' ~ inventory_hostname, 'passfile=' ~ postgresql_password_file,
+  {{ ['' if __common_agent_elects else 'host=' ~ pgha_topology.peers[__common_agent_peer] ~ ' port=' ~ postgresql_port,
+  'user=' ~ postgresql_replication_user, '' if __common_agent_elects else 'application_name=' ~ inventory_hostname,
+  'passfile=' ~ postgresql_password_file,
   'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3', 'dbname=postgres',
-  __common_agent_timeouts.conninfo] | join(' ') }}
+  __common_agent_timeouts.conninfo] | select | join(' ') }}
+
+# All nodes of an election.
+__common_agent_nodes: >-
+  {%- set found = {} -%}
+  {%- for name, addresses in __common_agent_addresses.items() if __common_agent_elects -%}
+  {%- set _ = found.update({name: {'addresses': addresses, 'address': pgha_topology.peers[name], 'zone': pgha_topology.zones.get(name, '')}}) -%}
+  {%- endfor -%}
+  {{ found }}
 
 # The write VIP and the read VIP, where there are any.
 __common_agent_vips: >-

@@ -44,6 +44,7 @@ __common_node_config:
   allowed: "{{ pgha_health_sources }}"
   monitors: "{{ pgha_config.metrics_sources }}"
   peers: "{{ pgha_topology.peers }}"
+  zones: "{{ pgha_topology.zones }}"
   proxies: "{{ pgha_config.proxies.ports | default([]) }}"
   vips: "{{ pgha_config.proxies.vip_ports | default([]) }}"
   packages: "{{ __postgresql_extra_packages | default([]) if pgha_config.packages else [] }}"

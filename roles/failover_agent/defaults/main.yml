@@ -3,6 +3,13 @@
 # This node's name, which is also its application_name in replication.
 failover_agent_name: "{{ inventory_hostname }}"
 failover_agent_port: 5480
+# The other node of a pair.
+failover_agent_peer: ""
+failover_agent_peers: []
+failover_agent_peer_slot: ""
+# In its place, all nodes of an election, as {name: {addresses, address, zone}}.
+failover_agent_nodes: {}
+failover_agent_priority: 1
 failover_agent_strict: false
 failover_agent_fencing: true
 failover_agent_postgresql_port: 5432

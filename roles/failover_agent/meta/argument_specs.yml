@@ -4,7 +4,7 @@ argument_specs:
   main:
     short_description: Install pgha-agent, which decides on failover without Pacemaker
     description:
-      - Installs, configures and runs C(pgha-agent) on one of two database nodes.
+      - Installs, configures and runs C(pgha-agent) on one database node, of a pair or of an election.
       - An upgrade restarts the agent and causes no failover. The agent acts only after C(pgha-agent init) or C(pgha-agent join).
     options:
       failover_agent_name:
@@ -13,17 +13,29 @@ argument_specs:
         description: This node's name, which is also its C(application_name) in replication.
       failover_agent_peer:
         type: str
-        required: true
-        description: The name of the other node, the peer.
+        default: ""
+        description: The name of the other node of a pair, the peer.
+      failover_agent_nodes:
+        type: dict
+        default: {}
+        version_added: 0.5.0
+        description:
+          - In place of a peer, all nodes that elect the primary through etcd, by name. It must include this node.
+          - Each has its C(addresses) in the order of O(failover_agent_listen), the C(address) for replication, and its C(zone), which may be empty.
+      failover_agent_priority:
+        type: int
+        default: 1
+        version_added: 0.5.0
+        description: An election prefers the node with the highest number, and never promotes one with 0.
       failover_agent_listen:
         type: list
         elements: str
         required: true
-        description: This node's addresses, one in each network that both nodes share.
+        description: This node's addresses, one in each network that all nodes share.
       failover_agent_peers:
         type: list
         elements: str
-        required: true
+        default: []
         description: The peer's addresses, in the same networks and the same order.
       failover_agent_port:
         type: int
@@ -33,7 +45,7 @@ argument_specs:
         type: str
         required: true
         no_log: true
-        description: Signs the heartbeats. At least 32 characters, and the same on both nodes.
+        description: Signs the heartbeats. At least 32 characters, and the same on all nodes.
       failover_agent_stack:
         type: str
         choices: [keepalived, vote]
@@ -111,14 +123,16 @@ argument_specs:
       failover_agent_conninfo:
         type: str
         required: true
-        description: The C(primary_conninfo) with which this node streams from the peer, without a password.
+        description:
+          - The C(primary_conninfo) with which this node streams from the peer, without a password.
+          - With O(failover_agent_nodes), also without C(host), C(port) and C(application_name).
       failover_agent_slot:
         type: str
         required: true
         description: The replication slot that this node uses on the peer.
       failover_agent_peer_slot:
         type: str
-        required: true
+        default: ""
         description: The replication slot that the peer uses on this node.
       failover_agent_fence_devices:
         type: list

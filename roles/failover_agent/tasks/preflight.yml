@@ -14,9 +14,10 @@
   ansible.builtin.assert:
     that:
       - failover_agent_strict or failover_agent_fencing or failover_agent_etcd_members | length > 0
-      - failover_agent_listen | length == failover_agent_peers | length
-      - failover_agent_stack != 'vote' or failover_agent_relay | length == 2
+      - __failover_agent_elects or failover_agent_listen | length == failover_agent_peers | length
+      - __failover_agent_elects or failover_agent_stack != 'vote' or failover_agent_relay | length == 2
+      - not __failover_agent_elects or failover_agent_etcd_members | length > 0
     fail_msg: >-
       Without fencing or etcd, failover_agent_strict must be true. failover_agent_listen and failover_agent_peers must name the same
-      networks. The vote stack needs failover_agent_relay.
+      networks. A pair on the vote stack needs failover_agent_relay, and failover_agent_nodes needs etcd.
     quiet: true

@@ -20,15 +20,29 @@ __failover_agent_capabilities: "{{ ['CAP_NET_RAW', 'CAP_KILL'] + (['CAP_NET_ADMI
 
 # Only for a play that calls this role with the variables of release 0.4.0, which assumed Debian's layout.
 __failover_agent_label: "{{ failover_agent_unit | regex_replace('^.*@|[.]service$', '') }}"
-__failover_agent_config:
-  name: "{{ failover_agent_name }}"
+__failover_agent_elects: "{{ failover_agent_nodes | length > 0 }}"
+__failover_agent_config: "{{ __failover_agent_shared | combine(__failover_agent_election if __failover_agent_elects else __failover_agent_pair) }}"
+__failover_agent_pair:
   peer: "{{ failover_agent_peer }}"
-  listen: "{{ failover_agent_listen | product([failover_agent_port]) | map('list') | list }}"
   peers: "{{ failover_agent_peers | product([failover_agent_port]) | map('list') | list }}"
-  secret: "{{ failover_agent_secret }}"
-  stack: "{{ failover_agent_stack }}"
+  peer_slot: "{{ failover_agent_peer_slot }}"
+  relay: "{{ failover_agent_relay }}"
   strict: "{{ failover_agent_strict }}"
   fencing: "{{ failover_agent_fencing }}"
+__failover_agent_election:
+  priority: "{{ failover_agent_priority }}"
+  nodes: >-
+    {%- set found = {} -%}
+    {%- for name, node in failover_agent_nodes.items() -%}
+    {%- set endpoints = node.addresses | product([failover_agent_port]) | map('list') | list -%}
+    {%- set _ = found.update({name: {'endpoints': endpoints, 'address': node.address, 'zone': node.zone}}) -%}
+    {%- endfor -%}
+    {{ found }}
+__failover_agent_shared:
+  name: "{{ failover_agent_name }}"
+  listen: "{{ failover_agent_listen | product([failover_agent_port]) | map('list') | list }}"
+  secret: "{{ failover_agent_secret }}"
+  stack: "{{ failover_agent_stack }}"
   instance:
     data_directory: "{{ failover_agent_data_directory }}"
     bin_directory: "{{ failover_agent_bin_directory }}"
@@ -41,11 +55,9 @@ __failover_agent_config:
   run_directory: /run/pgha-agent
   ping_targets: "{{ failover_agent_ping_targets }}"
   client_interface_address: "{{ failover_agent_client_address }}"
-  relay: "{{ failover_agent_relay }}"
   addresses: "{{ failover_agent_addresses }}"
   conninfo: "{{ failover_agent_conninfo }}"
   slot: "{{ failover_agent_slot }}"
-  peer_slot: "{{ failover_agent_peer_slot }}"
   cluster: "{{ failover_agent_cluster_name }}"
   hooks: "{{ failover_agent_hooks }}"
   lag_limit_bytes: "{{ failover_agent_lag_limit_bytes }}"

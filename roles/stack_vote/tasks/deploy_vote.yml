@@ -14,3 +14,4 @@
     # Read from a database node, because the port may be set only for that group.
     vote_relay_target_port: "{{ hostvars[pgha_topology.database | first].postgresql_port | default(5432) }}"
     vote_relay_sources: "{{ pgha_topology.database_addresses }}"
+  when: not pgha_config.capabilities.election

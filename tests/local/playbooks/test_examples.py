@@ -28,4 +28,4 @@ def test_a_password_that_was_not_filled_in_is_named(name):
     refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("validate")
     fencing = "db1: pgha_fence_devices: secrets.password is missing or empty"
     assert refused.rc != 0
-    assert ("pgha_users" if name == "cloud" else fencing) in refused.output
+    assert ("pgha_users" if name in {"cloud", "three"} else fencing) in refused.output

@@ -118,7 +118,7 @@ def on_a_lab(example: Example) -> Iterator[Cluster]:
         cleanup.callback(_keep_logs, cluster)
         for server in cluster.servers() if example.disks else ():
             server.add_disks(*example.disks)
-        if example.inventory == "cloud":
+        if example.inventory in {"cloud", "three"}:
             for server in cluster.lab:
                 add_sudo_user(server)
         fill_in_secrets(cluster, (cluster.lab.directory / "bmc_password").read_text(encoding="utf-8").strip())

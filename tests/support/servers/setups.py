@@ -109,6 +109,16 @@ pgha_backup:
   hosts:
     proxy1:
 """
+_VIPS_AND_BACKUPS = """
+all:
+  vars:
+    pgha_virtual_addresses: {write: {prefix}.0.100, read: {prefix}.0.101}
+    pgha_backup: {repository: host, encrypt: true}
+pgha_backup:
+  vars: {ansible_become: true}
+  hosts:
+    backup1: {ansible_host: {prefix}.0.31}
+"""
 _PROXY_HOSTS = guides.example("guides/proxies.md", "p1:", {"192.0.2.": "{prefix}.0."})
 
 # The observers must reach a node over any remaining network.
@@ -263,6 +273,7 @@ _OTHERS = {
     "twenty_edits": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "power_cuts": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "guides": Setup(Example("vote", release="trixie", additions=(BACKUPS, _PROXY_HOSTS))),
+    "three": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,))),
 }
 
 

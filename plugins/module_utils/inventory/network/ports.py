@@ -50,7 +50,7 @@ def ports(config: Any, variables: Mapping[str, Any]) -> Iterator[Port]:
     for name in topology["database"]:
         yield from _of_node(config, name, public[name], variables)
     witnesses = [topology["vote"]] if topology["vote"] else []
-    if witnesses and not can["lease"]:
+    if witnesses and not (can["lease"] or can["election"]):
         service, number = ("corosync-qnetd", QNETD) if can["corosync"] else ("the relay", config["relay_port"])
         yield Port(topology["vote"], service, number, address=topology["vote_address"])
     etcd = config["etcd_layout"]

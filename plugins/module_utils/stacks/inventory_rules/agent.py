@@ -12,10 +12,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import ClassVar
 
 from ...common.timeouts import Profile
+from ...model.capabilities import capabilities_of
 from ...model.inventory import PORTS, Host, Inventory, Problem, addresses_of, witness_network
 from .base import InventoryRules
 
 QNETD_PORT = 5403
+MAX_NODES = 7
 
 
 def _fencing_problems(inventory: Inventory, *, can_use_etcd: bool) -> Iterator[Problem]:
@@ -33,8 +35,38 @@ def _fencing_problems(inventory: Inventory, *, can_use_etcd: bool) -> Iterator[P
         yield Problem("pgha_fence_devices", f"is empty only on {unfenced}; set it on both nodes or on neither")
 
 
+def _elects(inventory: Inventory) -> bool:
+    return capabilities_of(inventory.values["stack"], len(inventory.nodes)).election
+
+
+def _election_problems(inventory: Inventory) -> Iterator[Problem]:
+    """Every node is a member of etcd, and a witness makes their number odd."""
+    nodes, witnesses = len(inventory.nodes), len(inventory.witnesses)
+    if not 1 <= nodes <= MAX_NODES:
+        yield Problem(
+            "pgha_database",
+            f"has {nodes} nodes; the stack vote takes 1 to {MAX_NODES}, because each is a member of etcd",
+        )
+    elif not inventory.values["etcd"]:
+        yield Problem("pgha_database", f"has {nodes} node(s); any number but two needs pgha_etcd: true")
+    elif nodes % 2 and witnesses:
+        yield Problem(
+            "pgha_vote",
+            f"must be empty with {nodes} node(s): a witness would make the number of etcd's members even, which "
+            "survives no more failures. Take the host out of this group",
+        )
+    elif not nodes % 2 and witnesses != 1:
+        yield Problem(
+            "pgha_vote",
+            f"has {witnesses} host(s); {nodes} nodes need exactly one witness, or a split into halves would leave "
+            "neither with a majority in etcd",
+        )
+    if nodes == 1 and inventory.values["replication_mode"] == "strict":
+        yield Problem("pgha_replication_mode", "strict needs a standby, and there is only one node; use sync")
+
+
 class AgentRules(InventoryRules):
-    """Exactly two nodes, a witness, and fence devices, etcd or the mode ``strict``."""
+    """A pair needs a witness, and fence devices, etcd or the mode ``strict``. An election needs etcd."""
 
     modes = ("sync", "strict")
     refused_modes: ClassVar[Mapping[str, str]] = {
@@ -45,11 +77,13 @@ class AgentRules(InventoryRules):
     def problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check the number of nodes, the witness and fencing."""
         stack = inventory.values["stack"]
-        if len(inventory.nodes) != 2:
+        if _elects(inventory):
+            yield from _election_problems(inventory)
+        elif len(inventory.nodes) != 2:
             yield Problem(
                 "pgha_database",
                 f"has {len(inventory.nodes)} node(s); the stack {stack} has exactly two, so none can be added or "
-                "removed. Use the stack pacemaker for more",
+                "removed. Use the stack vote for more",
             )
         yield from self.witness_problems(inventory)
         if inventory.values["accept_split_brain"] is not False:
@@ -57,7 +91,8 @@ class AgentRules(InventoryRules):
                 "pgha_accept_split_brain",
                 f"is not supported on the stack {stack}; use pgha_replication_mode: strict instead",
             )
-        yield from _fencing_problems(inventory, can_use_etcd=self.can_use_etcd)
+        if not _elects(inventory):
+            yield from _fencing_problems(inventory, can_use_etcd=self.can_use_etcd)
 
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check what lets a node determine whether it is the isolated one."""
@@ -65,7 +100,10 @@ class AgentRules(InventoryRules):
 
     def warnings(self, inventory: Inventory) -> Iterator[str]:
         """Warn about the mode ``strict`` and about missing ping targets."""
-        if inventory.values["replication_mode"] == "strict":
+        if len(inventory.nodes) == 1:
+            yield "There is only one node, so nothing takes over when it fails."
+            return
+        if inventory.values["replication_mode"] == "strict" and not _elects(inventory):
             yield "pgha_replication_mode is strict: while the standby is down, writes wait until it is back."
         # With one network, clients and the witness lose the primary together.
         single = inventory.values["etcd"] and len(inventory.values["networks"]) == 1
@@ -103,10 +141,19 @@ class KeepalivedRules(AgentRules):
 
 
 class VoteRules(AgentRules):
-    """A third host is the witness."""
+    """Two nodes have a third host as their witness. Any other number elects the primary through etcd."""
 
     needs_write_vip = False
     can_use_etcd = True
+    has_zones = True
+
+    def without_priorities(self, inventory: Inventory) -> str:
+        """A pair has only one standby to choose."""
+        return "" if _elects(inventory) else "on the stack vote with two nodes"
+
+    def fenced(self, inventory: Inventory) -> list[str]:
+        """An election fences nothing."""
+        return [] if _elects(inventory) else super().fenced(inventory)
 
     def describe_witness(self, inventory: Inventory) -> str:
         """Name the witness, and etcd."""
@@ -114,6 +161,8 @@ class VoteRules(AgentRules):
 
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check that both nodes can reach exactly one witness, on a usable port."""
+        if _elects(inventory):
+            return
         if len(inventory.witnesses) != 1:
             yield Problem(
                 "pgha_vote", f"has {len(inventory.witnesses)} host(s); the stack vote needs exactly one witness"

@@ -22,7 +22,7 @@ class InventoryRules:
     :cvar needs_write_vip: the stack cannot work without one, and so not across routed subnets.
     :cvar runs_proxy_clone: its cluster manager can run HAProxy and the proxy VIP on the nodes.
     :cvar uses_keepalived: the configuration of keepalived on the nodes is the stack's.
-    :cvar has_priorities: it supports ``pgha_failover_priority``.
+    :cvar has_zones: it supports ``pgha_zone``, given ``pgha_etcd``.
     :cvar can_use_etcd: it supports ``pgha_etcd``.
     :cvar modes: the supported replication modes.
     :cvar refused_modes: the modes of other stacks, each with the reason why this stack lacks it.
@@ -33,7 +33,7 @@ class InventoryRules:
     needs_write_vip: ClassVar[bool] = True
     runs_proxy_clone: ClassVar[bool] = False
     uses_keepalived: ClassVar[bool] = False
-    has_priorities: ClassVar[bool] = False
+    has_zones: ClassVar[bool] = False
     can_use_etcd: ClassVar[bool] = False
     modes: ClassVar[tuple[str, ...]] = ("sync",)
     refused_modes: ClassVar[Mapping[str, str]] = {}
@@ -46,6 +46,14 @@ class InventoryRules:
     def warnings(self, inventory: Inventory) -> Iterator[str]:
         """Return the stack-specific warnings about a valid inventory."""
         raise NotImplementedError
+
+    def without_priorities(self, inventory: Inventory) -> str:
+        """Say where ``pgha_failover_priority`` has no effect; empty if it has one."""
+        return f"on the stack {inventory.values['stack']}"
+
+    def fenced(self, inventory: Inventory) -> list[str]:
+        """Return the hosts whose fence devices are used."""
+        return [str(host["name"]) for host in inventory.hosts if host.get("fence_devices")]
 
     def has_shared_disk(self, inventory: Inventory) -> bool:
         """Return whether the nodes share one disk."""

@@ -73,7 +73,10 @@ class PacemakerRules(CorosyncRules):
     vips: ClassVar[Mapping[str, str]] = {**CorosyncRules.vips, "replication": "replication"}
     runs_proxy_clone = True
     modes = ("sync", "strict", "async")
-    has_priorities = True
+
+    def without_priorities(self, inventory: Inventory) -> str:
+        """The resource agent uses them."""
+        return ""
 
     def warnings(self, inventory: Inventory) -> Iterator[str]:
         """Also warn about asynchronous replication."""

@@ -72,8 +72,10 @@ def test_the_summary_names_the_witness() -> None:
 Change = Callable[[list[dict[str, Any]], dict[str, Any]], Any]
 BOTH = ("keepalived", "vote")
 WRONG: list[tuple[tuple[str, ...], Change, str]] = [
-    (BOTH, lambda s, v: s.append(server("n3", 13)), "has 3 node(s); the stack {} has exactly two"),
-    (BOTH, lambda s, v: s.pop(1), "none can be added or removed"),
+    (("vote",), lambda s, v: s.append(server("n3", 13)), "any number but two needs pgha_etcd"),
+    (("keepalived",), lambda s, v: s.append(server("n3", 13)), "has 3 node(s); the stack {} has exactly two"),
+    (BOTH, lambda s, v: s[0].update(zone="a"), "pgha_zone: has an effect only on the stack vote with pgha_etcd"),
+    (("keepalived",), lambda s, v: s.pop(1), "none can be added or removed"),
     (BOTH, lambda s, v: v.update(replication_mode="async"), "async is refused on the stack {}"),
     (BOTH, lambda s, v: v.update(replication_mode="quick"), "'quick' is unknown; valid values are sync, strict"),
     (BOTH, lambda s, v: v.update(replication_mode=["sync"]), "is unknown; valid values are sync, strict"),
@@ -142,6 +144,49 @@ def test_the_vote_stack_needs_no_ping_target() -> None:
     values["ping_targets"] = []
     assert problems(servers, values) == []
     assert "is not detected" in warnings(values, servers)[0]
+
+
+def elected(nodes: int, witnesses: int = 0, **each: Any) -> tuple[list[dict[str, Any]], dict[str, Any]]:
+    """Return an inventory with etcd. Each further argument has one value for each host."""
+    servers = [server(f"n{number}", 10 + number) for number in range(1, nodes + 1)]
+    servers += [server(f"v{number}", 20 + number, "vote") for number in range(1, witnesses + 1)]
+    for key, written in each.items():
+        for host, value in zip(servers, written, strict=False):
+            host[key] = value
+    return servers, good("vote")[1] | {"etcd": {"port": 2479, "peer_port": 2480}}
+
+
+@pytest.mark.parametrize(
+    ("layout", "said"),
+    [
+        *((elected(nodes, 1 - nodes % 2), "") for nodes in range(1, 8)),
+        (elected(8, 1), "has 8 nodes; the stack vote takes 1 to 7"),
+        (elected(4), "4 nodes need exactly one witness"),
+        (elected(6, 3), "6 nodes need exactly one witness"),
+        (elected(3, 1), "must be empty with 3 node(s)"),
+        (elected(1, 2), "must be empty with 1 node(s)"),
+        (elected(3, fence_devices=[[]]), ""),
+        (elected(3, failover_priority=[0, 0, 50]), ""),
+        (elected(3, failover_priority=[0, 0, 0]), "is 0 on every node"),
+        (elected(2, 1, failover_priority=[2]), "has no effect on the stack vote with two nodes"),
+        (elected(3, zone="abc"), ""),
+        (elected(3, zone="aaa"), ""),
+        (elected(2, 1, zone="abc"), ""),
+        (elected(4, 1, zone="aabbc"), ""),
+        (elected(4, 1, zone="aabb"), "is missing on v1"),
+        (elected(3, zone="aab"), "a has 2 of the 3 members of etcd"),
+        (elected(4, 1, zone="abbcb"), "b has 3 of the 5 members of etcd"),
+        (elected(3, zone=["a", "b", ["c"]]), "n3: pgha_zone: ['c'] is not a valid name"),
+    ],
+)
+def test_the_layouts_of_etcd(layout: tuple[list[dict[str, Any]], dict[str, Any]], said: str) -> None:
+    assert [said in str(problem) for problem in problems(*layout)] == [True] * bool(said)
+
+
+def test_a_single_node_has_a_warning_and_cannot_be_strict() -> None:
+    servers, values = elected(1)
+    assert warnings(values, servers) == ["There is only one node, so nothing takes over when it fails."]
+    assert "strict needs a standby" in str(*problems(servers, values | {"replication_mode": "strict"}))
 
 
 def test_an_unknown_stack_gets_the_default_rules() -> None:

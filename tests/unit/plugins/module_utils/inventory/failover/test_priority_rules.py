@@ -24,5 +24,5 @@ def test_failover_priorities(stack, first, second, said) -> None:
     hosts = [
         {"name": name, "role": "database", "failover_priority": one} for name, one in (("n1", first), ("n2", second))
     ]
-    found = priority_problems(Inventory(hosts, {}), stack_named(stack))
+    found = priority_problems(Inventory(hosts, {"stack": stack}), stack_named(stack))
     assert [said in str(one) for one in found] == [True] * bool(said)
