@@ -62,6 +62,19 @@ class Hooks:
 
 
 @dataclass(frozen=True)
+class Voter:
+    """A database node of a cluster that elects its primary.
+
+    :ivar endpoints: those of its agent, in the order of ``listen``.
+    :ivar address: where it is reached for replication.
+    """
+
+    endpoints: tuple[Endpoint, ...]
+    address: str
+    zone: str = ""
+
+
+@dataclass(frozen=True)
 class Config:
     """The configuration of one node's agent. The field names are the keys of ``agent.json``.
 
@@ -72,6 +85,9 @@ class Config:
     :ivar off_means_no_power: no fence device of the peer reports a suspended machine as off.
     :ivar etcd: the cluster that decides between the nodes; only on the ``vote`` stack.
     :ivar timing: derived from the file's ``tolerance``; values in the file's ``timing`` take precedence.
+    :ivar nodes: all nodes, if they elect the primary; empty for a pair. There is no ``peer`` then, and ``conninfo``
+        names neither a host nor this node.
+    :ivar priority: this node's failover priority in an election.
     """
 
     name: str
@@ -98,6 +114,9 @@ class Config:
     off_means_no_power: bool = False
     etcd: Gateway | None = None
     timing: Timing = field(default_factory=Timing)
+    tolerance: float = DEFAULT
+    nodes: Mapping[str, Voter] = field(default_factory=dict)
+    priority: int = 1
 
     @property
     def uses_etcd(self) -> bool:
@@ -195,6 +214,16 @@ def _etcd(value: Any) -> Gateway:
     return Gateway(members, _port(value["port"]), *(_non_empty(value[name]) for name in ("ca", "certificate", "key")))
 
 
+def _nodes(value: Any) -> dict[str, Voter]:
+    nodes = _mapping(value)
+    if not all(isinstance(one, Mapping) and {"endpoints", "address"} <= set(one) for one in nodes.values()):
+        raise _InvalidError("must contain entries with endpoints and address")
+    return {
+        name: Voter(_each(_endpoint)(one["endpoints"]), _ip(one["address"]), str(one.get("zone") or ""))
+        for name, one in nodes.items()
+    }
+
+
 def _timing(value: Any) -> dict[str, float]:
     timing = renamed_timing(_mapping(value))
     for name, seconds in timing.items():
@@ -226,7 +255,10 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "lag_limit_bytes": _number,
     "tolerance": tolerance_of,
     "timing": _timing,
+    "nodes": _nodes,
+    "priority": _number,
 }
+_WITHOUT_PEER: dict[str, Any] = {"peer": "", "peers": (), "peer_slot": "", "strict": True, "fencing": False}
 _READ_INSTANCE: dict[str, Callable[[Any], Any]] = {
     **dict.fromkeys(("data_directory", "bin_directory", "config_directory", "socket_directory"), _non_empty),
     **dict.fromkeys(("unit", "pid_file"), _non_empty),
@@ -254,22 +286,35 @@ def config_of(data: Any, where: str = PATH) -> Config:
     """Parse and validate a configuration. Unknown keys are ignored, because a newer version may have written them."""
     if not isinstance(data, Mapping):
         raise _invalid(where, ["it must contain a mapping"])
-    values, errors = _read({**data, "instance": instance_files.of_agent(data)}, _READ, _REQUIRED)
+    fixed = _WITHOUT_PEER if data.get("nodes") else {}
+    readers = {name: read for name, read in _READ.items() if name not in fixed}
+    values, errors = _read({**fixed, **data, "instance": instance_files.of_agent(data)}, readers, _REQUIRED)
     if "instance" in values:
         described, instance_errors = _read(values["instance"], _READ_INSTANCE, required=_READ_INSTANCE)
         values["instance"] = Instance(**described)
         errors += [f"instance.{error}" for error in instance_errors]
     if not errors:
         explicit = Explicit(agent=values.pop("timing", {}))
-        derived = derive(values.pop("tolerance", DEFAULT), explicit)
-        config = Config(**values, timing=Timing(**derived.agent))
+        derived = derive(values.get("tolerance", DEFAULT), explicit)
+        config = Config(**values, **fixed, timing=Timing(**derived.agent))
         if not config.uses_vrrp:
             # A witness host lets only one side of a partition continue, so there is no fence race.
             config = replace(config, timing=replace(config.timing, fence_delay=0.0))
-        errors = _conflicts(config)
+        errors = _conflicts_of_nodes(config) if config.nodes else _conflicts(config)
     if errors:
         raise _invalid(where, errors)
     return config
+
+
+def _conflicts_of_nodes(config: Config) -> list[str]:
+    problems = []
+    if config.name not in config.nodes:
+        problems.append("nodes must include this node")
+    if not config.listen or any(len(one.endpoints) != len(config.listen) for one in config.nodes.values()):
+        problems.append("listen and the endpoints of each node must name the same networks, at least one")
+    if config.uses_vrrp or not config.uses_etcd:
+        problems.append("nodes needs etcd and the vote stack")
+    return problems
 
 
 def _conflicts(config: Config) -> list[str]:

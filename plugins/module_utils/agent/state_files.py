@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import time
 import uuid
 from collections.abc import Callable
@@ -22,6 +23,8 @@ from ..runtime.reserve import keep_spare
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
+ELECTION = "election"
+"""The subdirectory of what a node stores only while the cluster elects its primary."""
 KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
 
 
@@ -87,6 +90,13 @@ class RecordFile:
     def store(self, record: StateRecord) -> None:
         """Write both."""
         store_record(self.path, record, self._owner, self._copy)
+
+
+def forget_election(*directories: str) -> None:
+    """Remove the record of the elections, which a pair does not keep current, and which ends with the state file."""
+    for directory in directories:
+        if (place := Path(directory, ELECTION)).exists():
+            shutil.rmtree(place)
 
 
 def next_session(directory: Path, clock: Callable[[], float] = time.time) -> int:

@@ -50,7 +50,8 @@ class ConfFiles:
         with acting_as(self._instance.owner):
             return '"' in read(self.synchronous)
 
-    def _identity(self, upstream: Upstream) -> str:
+    def identity(self, upstream: Upstream) -> str:
+        """Return the beginning of ``primary_conninfo``: to which node, and under which name."""
         name = self._settings.name.lower() if upstream.confirms else CATCH_UP_NAME
         return f"host={self._settings.addresses[upstream.name]} port={self._instance.port} application_name={name} "
 
@@ -58,7 +59,7 @@ class ConfFiles:
         """Set where the standby streams from. The timeouts of an existing connection are left to the deploy."""
         conninfo, slot = "", slot_name(self._settings.name) if upstream.confirms else ""
         if upstream.name in self._settings.addresses:
-            identity = self._identity(upstream)
+            identity = self.identity(upstream)
             with acting_as(self._instance.owner):
                 if identity in read(self.recovery):
                     return False

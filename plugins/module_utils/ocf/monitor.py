@@ -46,8 +46,9 @@ class Monitor:
         self.close = self.link.close
         self._scanned: tuple[object, float, wal_extent.Extent | None] = (None, 0.0, None)
 
-    def _connect(self, options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
-        login = {**self._instance.owner_login(), "application_name": "pgha-guard"}
+    def _connect(self, options: str = "", patience: float = QUERY_SECONDS, **more: str) -> SqlSession:
+        service = "pgha-agent" if self._settings.etcd else "pgha-guard"
+        login = {**self._instance.owner_login(), "application_name": service, **more}
         return open_session({**login, "patience": patience, "options": options})
 
     def row(self) -> Row | None:

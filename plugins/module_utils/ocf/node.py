@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One step of pgha-guard on the local PostgreSQL: observe it, and store and apply a decision."""
+"""One step of pgha-guard or pgha-agent on the local PostgreSQL: observe it, and store and apply a decision."""
 
 from __future__ import annotations
 
@@ -58,9 +58,16 @@ class Node:
     :ivar postmaster: the postmaster at that time.
     """
 
-    def __init__(self, settings: Settings, instance: Instance, runner: Runner, clock: Callable[[], float]) -> None:
+    def __init__(
+        self,
+        settings: Settings,
+        instance: Instance,
+        runner: Runner,
+        clock: Callable[[], float],
+        files: tuple[Store, ConfFiles] | None = None,
+    ) -> None:
         self.instance, self._settings, self._run, self._clock = instance, settings, runner, clock
-        self._store, self._files = Store(settings), ConfFiles(settings, instance)
+        self._store, self._files = files or (Store(settings), ConfFiles(settings, instance))
         self._policy = settings.policy
         self.monitor = Monitor(settings, instance, runner, clock)
         self.row: Row | None = None
@@ -74,11 +81,15 @@ class Node:
         self.write_probe = WriteProbe(
             (PLAIN_QUERY, ()),
             self.monitor.connect,
-            lambda: self._state is Postgres.PRIMARY,
+            self.is_primary,
             lambda: None,
             slow_seconds=settings.hang_seconds,
             interval=PROBE_SECONDS,
         )
+
+    def is_primary(self) -> bool:
+        """Return whether it was one at the last poll."""
+        return self._state is Postgres.PRIMARY
 
     def _poll(self, token: str) -> Postgres:
         processes = self.monitor.processes
@@ -126,8 +137,8 @@ class Node:
         else:
             # The only standby needs no election. One that still receives WAL has a primary that it cannot hear of.
             receives = self._clock() - self._advanced_at < 0.2 and not o.own.candidate
-            unopposed = election.is_elected(o) and not decide.is_bound_by_vote(o)
-            needed = decide.changes_term(o) or (elects and not receives and not unopposed)
+            unopposed = election.is_elected(o) and not o.policy.etcd
+            needed = decide.changes_term(o) or decide.is_bound_by_vote(o) or (elects and not receives and not unopposed)
         if not needed or self._state not in (Postgres.STOPPED, Postgres.STANDBY) or not o.config.term:
             return o
         # In this order: the end counts only if it was measured after the last WAL had arrived.

@@ -38,6 +38,7 @@ class Settings:
     :ivar hang_seconds: for how long PostgreSQL may not answer.
     :ivar watchdog: a lost node is only assumed to have reset itself.
     :ivar timeouts_file: holds the timeouts of the standby's connection, which a deploy changes in their own order.
+    :ivar etcd: pgha-agent runs the protocol; this and ``zones`` are as in :class:`Policy`.
     """
 
     name: str
@@ -55,6 +56,8 @@ class Settings:
     timeouts_file: str = "/etc/pgha/standby.conninfo"
     disk_hang_file: str = "/run/resource-agents/pgha-disk-hangs"
     subscribes_file: str = str(SUBSCRIBES)
+    etcd: bool = False
+    zones: tuple[str, ...] = ()
 
     @classmethod
     def load(cls, path: Path = PATH) -> Settings:
@@ -73,7 +76,7 @@ class Settings:
     @property
     def policy(self) -> Policy:
         """What the decisions need."""
-        return Policy(tuple(self.addresses), self.priority, self.mode, self.tolerance)
+        return Policy(tuple(self.addresses), self.priority, self.mode, self.tolerance, self.etcd, self.zones)
 
     @property
     def peers(self) -> list[str]:

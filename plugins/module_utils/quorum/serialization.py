@@ -13,7 +13,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ..common.unknown import Unknown
-from .model import Configuration, Data, Postgres, Quorum, Record, Report
+from .model import Configuration, Data, Ledger, Postgres, Quorum, Record, Report
 
 CHECKSUM = "checksum"
 _INVALID = (ValueError, KeyError, TypeError)
@@ -87,15 +87,24 @@ def report_text(report: Report) -> str:
     return base64.urlsafe_b64encode(json.dumps(asdict(report), separators=(",", ":")).encode()).decode()
 
 
+def report_of(raw: Mapping[str, Any]) -> Report:
+    """Build a report from its fields. Invalid ones raise ValueError, KeyError or TypeError."""
+    return Report(
+        record=_record(raw["record"]),
+        postgres=Postgres(raw["postgres"]),
+        system=_checked(raw.get("system", ""), str),
+        **_fields(raw, name=str, token=str, candidate=bool, end=int | None, detached=bool),
+    )
+
+
+def ledger_of(raw: Mapping[str, Any]) -> Ledger:
+    """Build a ledger likewise."""
+    return Ledger(config=_configuration(raw["config"]), **_fields(raw, term=int, candidate=str))
+
+
 def read_report(text: str) -> Report | Unknown:
     """Undo :func:`report_text`."""
     try:
-        raw = json.loads(base64.urlsafe_b64decode(text))
-        return Report(
-            record=_record(raw["record"]),
-            postgres=Postgres(raw["postgres"]),
-            system=_checked(raw.get("system", ""), str),
-            **_fields(raw, name=str, token=str, candidate=bool, end=int | None, detached=bool),
-        )
+        return report_of(json.loads(base64.urlsafe_b64decode(text)))
     except _INVALID:
         return Unknown("it is not a report")

@@ -97,9 +97,9 @@ def follow(config: Mapping[str, Any]) -> None:
     slots.drop_while_stopped(data, str(config["peer_slot"]))
 
 
-def raise_limits(config: Mapping[str, Any], *, standby: bool) -> None:
+def write_start_options(instance: Instance, *, standby: bool) -> None:
     """Write the options of the next start. As root, because systemd passes that file to commands of root."""
-    lacking = limits.lacking(_instance(config), run) if standby else {}
+    lacking = limits.lacking(instance, run) if standby else {}
     options = " ".join(f"-o --{name}={value}" for name, value in lacking.items())
     # A full /run must not prevent the start.
     with contextlib.suppress(OSError):
@@ -358,7 +358,7 @@ def run_verb(arguments: Sequence[str]) -> str:
         return ""
     if list(arguments) in (["limits"], ["follow"]):
         follows = arguments[0] == "follow"
-        raise_limits(config, standby=follows or Processes(_instance(config).data).is_standby())
+        write_start_options(_instance(config), standby=follows or Processes(_instance(config).data).is_standby())
         if not follows:
             return ""
     if list(arguments) in (["sync", "on"], ["sync", "off"]):

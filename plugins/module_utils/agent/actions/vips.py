@@ -128,17 +128,24 @@ class VipManager:
 
     def update(self, o: Observation) -> None:
         """Update the desired state from an observation that has the state record after the last decision."""
-        desired = vips_to_hold(o), vips_to_keep(o)
-        if desired != self._desired:
-            self._desired = desired
-            self.worker.wake()
+        self.place(vips_to_hold(o), vips_to_keep(o))
         # A former primary that was not fenced has the VIPs from when it resumes until it has noticed the failover.
         peer_may_hold = o.peer_state is None or not o.fresh or o.peer_state.role is Role.PRIMARY
         if self._peer_may_hold and not peer_may_hold and o.record.store and holds_write_vip(o):
-            self._announce = True
-            self.worker.wake()
+            self.announce()
         self._peer_may_hold = peer_may_hold
         self._files.write(track_values(o))
+
+    def place(self, hold: frozenset[str], keep: frozenset[str]) -> None:
+        """Set the kinds of VIP that this node must have, and those that it may keep."""
+        if (hold, keep) != self._desired:
+            self._desired = hold, keep
+            self.worker.wake()
+
+    def announce(self) -> None:
+        """Tell the neighbours again, because another node may have answered for the VIPs."""
+        self._announce = True
+        self.worker.wake()
 
     def stop(self) -> None:
         """Stop. Like PostgreSQL, the VIPs stay as they are."""

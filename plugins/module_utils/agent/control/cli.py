@@ -82,13 +82,15 @@ def _fail(text: str, status: int) -> int:
 def _run(options: argparse.Namespace) -> int:
     from ...common.errors import PghaError  # noqa: PLC0415
     from .. import config  # noqa: PLC0415
-    from ..runtime import daemon  # noqa: PLC0415
 
     try:
-        if options.check_config:
-            config.load(options.config)
-        else:
-            daemon.run(options.config)
+        loaded = config.load(options.config)
+        if not options.check_config:
+            if loaded.nodes:
+                from ..voting.daemon import run  # noqa: PLC0415
+            else:
+                from ..runtime.daemon import run  # noqa: PLC0415
+            run(loaded)
             # Everything is closed. A normal exit would wait for a thread that queries an unresponsive BMC.
             os._exit(0)
     except PghaError as error:

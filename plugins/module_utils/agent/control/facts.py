@@ -97,11 +97,27 @@ def _silent(status: Mapping[str, Any]) -> Membership:
     return Membership.PENDING if status.get("follows") else Membership.LOST
 
 
+def _of_election(status: Mapping[str, Any], notes: Notes, hardware: str) -> ManagerReport:
+    members, serving = tuple(map(Member.of, status["members"])), status["etcd"]["members"]
+    votes = Votes(len(serving), sum(serving.values()))
+    return ManagerReport(
+        members[0],
+        running=True,
+        # A member answers only while etcd has a quorum. A primary needs no etcd while its standbys hear it.
+        quorum=bool(votes.present) or 2 * sum(member.connected for member in members) > len(members),
+        votes=votes,
+        members=members,
+        agent=AgentState(notes, hardware, decision=status["decision"], etcd=status["etcd"]),
+    )
+
+
 def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str = "") -> ManagerReport:
     """Return the cluster as one node's agent sees it.
 
     :param status: the output of ``pgha-agent status --json``.
     """
+    if "members" in status:
+        return _of_election(status, notes or {}, hardware)
     peer_state = status.get("peer_state") or {}
     fresh = bool(peer_state.get("fresh"))
     heard: Mapping[str, Any] = (peer_state.get("heard") or {}) if fresh else {}

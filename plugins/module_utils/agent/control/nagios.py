@@ -64,13 +64,16 @@ def _agent(status: dict[str, Any]) -> Finding:
         return WARNING, "pgha-agent is paused and takes no action"
     if status["missing_addresses"]:
         return WARNING, "pgha-agent is not listening on " + ", ".join(status["missing_addresses"])
-    if not status["peer_state"]["fresh"]:
-        return WARNING, f"no heartbeat from {status['peer']} for {status['peer_state']['silent_for']:.0f} s"
+    for name, state in status.get("nodes", {status["peer"]: status["peer_state"]}).items():
+        if not state["fresh"]:
+            return WARNING, f"no heartbeat from {name} for {state['silent_for']:.0f} s"
     return OK, f"{status['name']} is {status['role']} in term {status['reign']}"
 
 
 def _lag(status: dict[str, Any], limits: tuple[int, int]) -> Finding:
     lag = status["lag_bytes"]
+    if not status["peer"]:
+        return OK, "there is no standby"
     if lag is None:
         return UNKNOWN, "the replication lag is unknown"
     level = CRITICAL if lag >= limits[1] else WARNING if lag >= limits[0] else OK
@@ -87,7 +90,7 @@ def _redundancy(status: dict[str, Any]) -> Finding:
     if status["redundant"] and status["stack"] == "vote" and status["arbiter"] == "silent":
         return WARNING, "the witness does not respond, and failover is blocked without it"
     if status["redundant"]:
-        return OK, "the cluster tolerates the loss of either node"
+        return OK, f"the cluster tolerates the loss of {'any one' if 'nodes' in status else 'either'} node"
     if status["write"]:
         return WARNING, f"no standby could take over: {status['decision']['text']}"
     if status["role"] == "primary":

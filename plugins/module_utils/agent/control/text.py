@@ -11,22 +11,22 @@ from typing import Any
 LAST_EVENTS = 15
 
 
+def _peer_line(name: str, state: dict[str, Any]) -> str:
+    if not (heard := state["heard"]):
+        return f"{name}: no heartbeat yet"
+    text = f"{heard['role']} in term {heard['reign']}, PostgreSQL {heard['postgres']}"
+    silence = "" if state["fresh"] else f"not responding; {state['silent_for']:.1f} s ago it was "
+    return f"{name}: {silence}{text}"
+
+
 def status_text(status: dict[str, Any]) -> str:
     """Return the status as a few lines."""
-    peer_state, peer = status["peer_state"]["heard"], status["peer"]
-    silence = f"{status['peer_state']['silent_for']:.1f} s ago"
-    peer_text = (
-        f"{peer_state['role']} in term {peer_state['reign']}, PostgreSQL {peer_state['postgres']}"
-        if peer_state
-        else "no heartbeat yet"
-    )
-    if peer_state and not status["peer_state"]["fresh"]:
-        peer_text = f"not responding; {silence} it was {peer_text}"
+    others = status.get("nodes", {status["peer"]: status["peer_state"]})
     lag = "unknown" if status["lag_bytes"] is None else f"{status['lag_bytes']} bytes"
     lines = [
         f"{status['name']}: {status['role']} in term {status['reign']}, PostgreSQL {status['postgres']}"
         + ("" if status["healthy"] else " (unhealthy)"),
-        f"{peer}: {peer_text}",
+        *(_peer_line(name, state) for name, state in others.items()),
         f"redundant: {_yes(status['redundant'])}   lag: {lag}   may hold the write VIP: {_yes(status['write'])}",
         f"decision: {status['decision']['text']} ({status['decision']['reason']}, for {_age(status['decision'])})",
     ]
@@ -61,7 +61,7 @@ def why_text(answer: dict[str, Any]) -> str:
     proof = f", proof: {decision['proof']}" if decision["proof"] else ""
     lines = [f"{decision['action']}: {decision['text']} ({decision['reason']}{proof}, for {_age(decision)})"]
     last = next((event for event in reversed(events) if event["kind"] == "decided"), None)
-    if last is not None:
+    if last is not None and last["seen"]:
         lines += ["", "Observation at that decision:"]
         lines += [f"  {name}: {value}" for name, value in _flat(last["seen"])]
     lines += ["", "Recent events:"]

@@ -40,9 +40,9 @@ def sign(payload: dict[str, Any], secret: bytes) -> bytes:
     return hmac.new(secret, body, hashlib.sha256).hexdigest().encode() + body
 
 
-def verify(datagram: bytes, secret: bytes) -> dict[str, Any] | None:
+def verify(datagram: bytes, secret: bytes, limit: int = MAX_DATAGRAM_BYTES) -> dict[str, Any] | None:
     """Return the payload of a datagram; None if the signature is wrong."""
-    signature, body = datagram[:64], datagram[64:MAX_DATAGRAM_BYTES]
+    signature, body = datagram[:64], datagram[64:limit]
     if not hmac.compare_digest(hmac.new(secret, body, hashlib.sha256).hexdigest().encode(), signature):
         return None
     payload = json.loads(body)
@@ -82,17 +82,26 @@ class PeerSession:
         self._without_grant = self._number + 1
 
     def encode(self, state: PeerState, now: float) -> bytes:
+        """Return the next datagram of a pair."""
+        return self.seal(to_json_fields(state), now)
+
+    def seal(self, payload: dict[str, Any], now: float) -> bytes:
         """Return the next datagram."""
         self._number += 1
         self._sent[self._number] = now
         while self._sent and next(iter(self._sent.values())) < now - self._window:
             self._sent.popitem(last=False)
-        payload = to_json_fields(state)
-        payload |= {"from": self._name, "at": [self._session, self._number], "answers": list(self._newest)}
-        return sign(payload, self._secret)
+        header = {"from": self._name, "at": [self._session, self._number], "answers": list(self._newest)}
+        return sign(payload | header, self._secret)
 
     def decode(self, datagram: bytes, now: float) -> PeerState | None:
-        """Return the peer's state; None for a datagram that is foreign, unsigned, stale or a duplicate."""
+        """Return the state of the peer in a pair; None if the datagram does not count."""
+        if (payload := self.open(datagram, now)) is None:
+            return None
+        return replace(_parse(payload), revocation_acked=payload["answers"][1] >= self._without_grant)
+
+    def open(self, datagram: bytes, now: float) -> dict[str, Any] | None:
+        """Return the payload; None for a datagram that is foreign, unsigned, stale or a duplicate."""
         payload = verify(datagram, self._secret)
         if payload is None or payload.get("from") != self._peer:
             return None
@@ -105,5 +114,4 @@ class PeerSession:
         if (session, number) <= self._accepted:
             return None
         self._accepted = (session, number)
-        known = acked >= self._without_grant
-        return replace(_parse(payload), revocation_acked=known)
+        return payload

@@ -32,6 +32,37 @@ REFRESH_SECONDS = 30.0
 """The primary rewrites the key this often. That proves that etcd can write, and makes an older snapshot detectable."""
 
 
+class Reader:
+    """Reads one key from all members at once, so that a lost one costs no time.
+
+    :ivar serving: whether each member has answered its last read.
+    """
+
+    def __init__(self, gateway: Gateway, name: str) -> None:
+        self._gateway, self._name = gateway, name
+        self._pool = ThreadPoolExecutor(len(gateway.members), thread_name_prefix="etcd")
+        self._reads: dict[str, Future[tuple[str, str, Value]]] = {}
+        self.serving = dict.fromkeys(gateway.members, False)
+
+    def _read(self, member: str) -> tuple[str, str, Value]:
+        try:
+            cluster, values = self._gateway.read(member, self._name)
+        except PghaError:
+            self.serving[member] = False
+            raise
+        self.serving[member] = True
+        return member, cluster, values.get("", Value())
+
+    def read(self) -> tuple[str, str, Value]:
+        """Return the first member that answers, the cluster ID and the value. A read of an earlier round is too old."""
+        idle = [one for one in self._gateway.members if one not in self._reads or self._reads[one].done()]
+        self._reads |= {one: self._pool.submit(self._read, one) for one in idle}
+        for read in as_completed(self._reads[one] for one in idle):
+            with contextlib.suppress(PghaError):
+                return read.result()
+        raise PghaError("It has no quorum, or is unreachable.")
+
+
 class EtcdClient:
     """No method blocks.
 
@@ -42,9 +73,7 @@ class EtcdClient:
     def __init__(self, gateway: Gateway, secret: bytes, memory: Path) -> None:
         self._gateway, self._secret, self._memory = gateway, secret, memory
         self._seen = self._saved = typed_like(Seen(), read_object(memory), memory)
-        self._pool = ThreadPoolExecutor(len(gateway.members), thread_name_prefix="etcd")
-        self._reads: dict[str, Future[tuple[str, Entry]]] = {}
-        self._serving = dict.fromkeys(gateway.members, False)
+        self._reader = Reader(gateway, NAME)
         self._asked: tuple[Request, bool] | None = None
         self._wake: Callable[[], None] = lambda: None
         self._worker = Worker("etcd", self._step)
@@ -69,7 +98,7 @@ class EtcdClient:
 
     def facts(self) -> dict[str, Any]:
         """Return which members have a quorum, and why the key could not decide now, if that is so."""
-        return {"members": dict(self._serving), "problem": self._problem}
+        return {"members": dict(self._reader.serving), "problem": self._problem}
 
     def _step(self) -> float:
         if self._asked is None:
@@ -87,25 +116,12 @@ class EtcdClient:
             return RETRY_SECONDS if urgent else URGENT_SECONDS
         return URGENT_SECONDS if urgent else ROUTINE_SECONDS
 
-    def _read(self, member: str) -> tuple[str, Entry]:
-        try:
-            cluster, values = self._gateway.read(member, NAME)
-        except PghaError:
-            self._serving[member] = False
-            raise
-        self._serving[member], value, key = True, values.get("", Value()), None
+    def _first_answer(self) -> tuple[str, Entry]:
+        member, cluster, value = self._reader.read()
+        key = None
         with contextlib.suppress(ValueError, TypeError):
             key = Key(**(verify(value.content, self._secret) or {}))
         return member, Entry(cluster, value.revision, key)
-
-    def _first_answer(self) -> tuple[str, Entry]:
-        """Read from all members at once, so that a lost one costs no time. A read of an earlier round is too old."""
-        idle = [one for one in self._gateway.members if one not in self._reads or self._reads[one].done()]
-        self._reads |= {one: self._pool.submit(self._read, one) for one in idle}
-        for read in as_completed(self._reads[one] for one in idle):
-            with contextlib.suppress(PghaError):
-                return read.result()
-        raise PghaError("It has no quorum, or is unreachable.")
 
     def execute(self, request: Request, *, in_contact: bool = False) -> Reply:
         """Run a request once, and wait for its outcome."""

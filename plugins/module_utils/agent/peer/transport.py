@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's UDP sockets, one for each network that the two nodes share. Nothing here blocks or raises."""
+"""The agent's UDP sockets, one for each network that the nodes share. Nothing here blocks or raises."""
 
 from __future__ import annotations
 
@@ -19,21 +19,21 @@ BIND_RETRY_SECONDS = 1.0
 
 
 class Transport:
-    """Sockets bound to this node's addresses, each paired with the peer's address in the same network.
+    """Sockets bound to this node's addresses, each paired with a peer's address in the same network.
 
     An address can appear late, after a NIC or bond comes up. Its socket is bound then.
     """
 
-    def __init__(self, listen: Sequence[Endpoint], peers: Sequence[Endpoint]) -> None:
-        self._pairs = list(zip(listen, peers, strict=True))
-        self._known = {ipaddress.ip_address(peer[0]) for peer in peers}
+    def __init__(self, listen: Sequence[Endpoint], *peers: Sequence[Endpoint]) -> None:
+        self._listen, self._peers = listen, peers
+        self._known = {ipaddress.ip_address(endpoint[0]) for peer in peers for endpoint in peer}
         self._open: dict[Endpoint, socket.socket] = {}
         self._bind_at = 0.0
         self._last = b""
 
     def missing(self) -> list[str]:
         """Return the local addresses that are not bound yet."""
-        return [listen[0] for listen, _peer in self._pairs if listen not in self._open]
+        return [listen[0] for listen in self._listen if listen not in self._open]
 
     def bind(self, now: float) -> list[socket.socket]:
         """Try to bind the missing addresses, and return the new sockets."""
@@ -41,15 +41,15 @@ class Transport:
             return []
         self._bind_at = now + BIND_RETRY_SECONDS
         fresh = []
-        for listen, _peer in self._pairs:
+        for listen in self._listen:
             if listen not in self._open and (opened := _bound(listen)) is not None:
                 self._open[listen] = opened
                 fresh.append(opened)
         return fresh
 
-    def send(self, message: bytes) -> None:
-        """Send the message on every network. Errors are ignored, because another network may be up."""
-        for listen, peer in self._pairs:
+    def send(self, message: bytes, to: int = 0) -> None:
+        """Send the message to one peer on every network. Errors are ignored, because another network may be up."""
+        for listen, peer in zip(self._listen, self._peers[to], strict=True):
             if listen in self._open:
                 with contextlib.suppress(OSError):
                     self._open[listen].sendto(message, peer)

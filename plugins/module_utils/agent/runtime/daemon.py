@@ -24,7 +24,7 @@ from ..actions.hooks import Alerts
 from ..actions.postgres import LocalPostgres
 from ..actions.scheduler import Executor
 from ..actions.vips import TrackFiles, VipManager
-from ..config import Config, load
+from ..config import Config
 from ..core.engine import Engine
 from ..core.model import StateRecord
 from ..monitor.collector import StateCollector
@@ -112,9 +112,9 @@ def build(
     return service
 
 
-def run(path: str) -> None:
-    """Run the agent until it is stopped."""
-    config = load(path)
+def run(config: Config) -> None:
+    """Run the agent of a pair until it is stopped."""
+    state_files.forget_election(config.state_directory, config.run_directory)
     require_visible_processes()
     # The default reserves 8 MB per thread, and no thread here needs a deep stack.
     threading.stack_size(STACK_BYTES)

@@ -113,7 +113,7 @@ class EventLog:
 
     def since(self, number: int = 0) -> list[dict[str, Any]]:
         """Return the kept events that come after this sequence number."""
-        return [event for event in self._kept if event["number"] > number]
+        return [event for event in self._kept.copy() if event["number"] > number]
 
 
 def _peer_lost(observation: Observation) -> bool:

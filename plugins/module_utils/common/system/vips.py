@@ -131,6 +131,11 @@ class InterfaceVips:
                 done.append(f"added VIP {one.ip}")
         return done
 
+    def held(self) -> list[str]:
+        """Return the kinds of VIP that this node has."""
+        listing = self._ip("-j", "addr", "show") if self._addresses else ""
+        return [one.kind for one in self._addresses if interface_of(listing, one.ip)]
+
     def change(self, ip: str, prefix: int, interface: str, *, take: bool) -> None:
         """Add and announce one address, or remove it."""
         ipv6 = ipaddress.ip_address(ip).version == 6

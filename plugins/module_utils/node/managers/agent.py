@@ -19,6 +19,7 @@ from ...agent.control.operation import DONE, OperationTracker
 from ...agent.monitor.sessions import START_OPTIONS
 from ...common.errors import PghaError
 from ...common.wait import wait_until
+from ...model.manager import Commits
 from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import NodeConfig
@@ -29,6 +30,7 @@ from .base import Manager, Report, Switchover, shut_down, systemctl, wait_for, w
 
 UNIT = "pgha-agent.service"
 PAUSED_SECONDS, SWITCHOVER_SECONDS, FAILOVER_SECONDS = 100.0, 900.0, 60.0
+ADMITTED = (Commits.ALL, Commits.QUORUM, Commits.CANDIDATE)
 JOIN_SECONDS = 10.0
 """An agent that has just started has no heartbeat from the primary yet."""
 
@@ -81,7 +83,8 @@ class AgentManager(Manager):
         """Pause or resume the agent of this node only."""
         verb = "pause" if paused else "resume"
         self._ask(verb)
-        return f"pgha-agent on this node is {verb}d. Each node has its own: run 'pgha {verb}' on the other node too."
+        others = "the other nodes" if self._config.election else "the other node"
+        return f"pgha-agent on this node is {verb}d. Each node has its own: run 'pgha {verb}' on {others} too."
 
     def leave(self, *, automatic: bool) -> None:
         """A former primary is already out, and the request would discard the proof that it may rejoin."""
@@ -89,6 +92,9 @@ class AgentManager(Manager):
             self._wait_until_it_responds()
             self._ask("leave")
             systemctl("stop", self._config.instance.unit)
+        elif self._config.election:
+            # Its WAL must not count in an election while it is being rewound.
+            self._ask("leave", automatic=True)
 
     def join(self) -> None:
         """Make this node a standby in the primary's term."""
@@ -101,7 +107,7 @@ class AgentManager(Manager):
 
         def admitted() -> bool:
             members = facts.view_of(self._ask("status")).members
-            return any(member.name == standby and member.streaming and member.has_all_commits for member in members)
+            return any(one.name == standby and one.streaming and one.commits in ADMITTED for one in members)
 
         wait_for(admitted, self.wait_seconds, f"{standby} is not the synchronous standby")
 
@@ -121,7 +127,7 @@ class AgentManager(Manager):
             checkpoints(self._config.instance.login())
         seconds = PAUSED_SECONDS if poolers.logins else SWITCHOVER_SECONDS
         with poolers.paused():
-            if not self._track("switchover", seconds, switchover.report):
+            if not self._track("switchover", seconds, switchover.report, target=switchover.target):
                 raise PghaError("pgha-agent has aborted the switchover.", next_step="pgha why")
 
     def take_over(self, switchover: Switchover) -> None:
@@ -189,8 +195,7 @@ class AgentManager(Manager):
         self._ask("resume")
 
     def forget(self, node: str) -> None:
-        """The preconditions refuse that."""
-        raise PghaError("pgha-agent needs exactly two nodes.")
+        """The agents know only the nodes in their configuration."""
 
     def restart_primary(self) -> None:
         """The agent is paused meanwhile, because it would hand over."""

@@ -29,7 +29,9 @@ def _primary(status: Mapping[str, Any]) -> str:
 
 
 def _paused(status: Mapping[str, Any]) -> bool:
-    return bool(status["paused"] or _heard(status).get("paused"))
+    """In an election, a paused standby suspends nothing for the others."""
+    heard = _heard(status)
+    return bool(status["paused"] or (heard.get("paused") and ("nodes" not in status or heard["role"] == PRIMARY)))
 
 
 def view_of(status: Mapping[str, Any]) -> ManagerView:
@@ -59,6 +61,8 @@ def situation_of(status: Mapping[str, Any]) -> Situation:
     obstacle = ""
     if _paused(status):
         obstacle = "pgha-agent is paused"
+    elif status["postgres"] != "stopped" and "nodes" in status:
+        obstacle = "PostgreSQL is still shutting down"
     elif not _primary(status) or _heard(status).get("reign") != status["reign"]:
         obstacle = "there is no primary to stream from"
     doubt = "the primary was promoted by the operator, so only this node may have some acknowledged commits"
