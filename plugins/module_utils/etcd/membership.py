@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which hosts hold the data of an etcd cluster, and how another one joins it. Pure.
+"""Which hosts hold the data of an etcd cluster, and which members must go. Pure.
 
 A member that has lost its data has forgotten its votes. It must be removed and added again, under a new member ID.
 """
@@ -9,7 +9,6 @@ A member that has lost its data has forgotten its votes. It must be removed and 
 from __future__ import annotations
 
 import hashlib
-from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -19,6 +18,8 @@ from ..common.text.endpoint import endpoint
 
 PORT, PEER_PORT = 2479, 2480
 """Not etcd's usual ports, which another etcd on the host may have."""
+FORMER_SIZE = 3
+"""The number of members under the releases that did not record it."""
 
 
 @dataclass(frozen=True)
@@ -39,23 +40,35 @@ def url(address: str, port: int) -> str:
 
 
 def plan(found: Mapping[str, Mapping[str, Any]], replace: str = "") -> Plan:
-    """Keep the cluster whose data a majority has. Any other can never have a quorum again, so a new one is formed.
+    """Keep the cluster that has a quorum, or can have one again. Without one, a new cluster is formed.
 
-    :param found: for each host, the ``token`` of its data, which is empty without any, and a random ``nonce``.
+    The number of hosts is no measure of that, because they may be about to join.
+
+    :param found: for each host, the ``token`` of its data, which is empty without any; the hosts that its
+        member has ``listed``, if that has a quorum; the ``size`` of the cluster at the last deploy; a random ``nonce``.
     :param replace: a host whose data counts as lost.
     """
-    if replace:
-        if replace not in found:
-            raise PghaError(f"{replace} is not a member of etcd.", next_step=f"name one of: {', '.join(found)}")
-        found = {**found, replace: {**found[replace], "token": ""}}
-    tokens = Counter(one["token"] for one in found.values() if one["token"])
-    for token, count in tokens.items():
-        if 2 * count > len(found):
-            return Plan(token, tuple(name for name, one in found.items() if one["token"] == token))
+    if replace and replace not in found:
+        raise PghaError(f"{replace} is not a member of etcd.", next_step=f"name one of: {', '.join(found)}")
+    holders: dict[str, list[str]] = {}
+    for name, one in found.items():
+        if one["token"] and name != replace:
+            holders.setdefault(one["token"], []).append(name)
+    alive = []
+    for token, names in holders.items():
+        if listed := {member for name in names for member in found[name]["listed"]}:
+            alive.append(Plan(token, tuple(name for name in names if name in listed)))
+        elif any(2 * len(names) > found[name]["size"] for name in names):
+            alive.append(Plan(token, tuple(names)))
+    if len(alive) > 1:
+        raise PghaError(
+            f"These hosts run different clusters of etcd: {' versus '.join(', '.join(one.holders) for one in alive)}.",
+            next_step="deploy with -e etcd_replace_member=<the host that is new to this cluster>",
+        )
     nonces = " ".join(sorted(one["nonce"] for one in found.values()))
-    return Plan(hashlib.sha256(nonces.encode()).hexdigest()[:24], ())
+    return alive[0] if alive else Plan(hashlib.sha256(nonces.encode()).hexdigest()[:24], ())
 
 
-def stale(listed: Sequence[Mapping[str, Any]], others: Collection[str]) -> list[str]:
-    """Return the IDs of the members that must go before a host joins: all without the peer URL of another host."""
-    return [str(one["ID"]) for one in listed if not set(one["peerURLs"]) & set(others)]
+def stale(listed: Sequence[Mapping[str, Any]], staying: Collection[str]) -> list[str]:
+    """Return the IDs of the members that have none of these peer URLs."""
+    return [str(one["ID"]) for one in listed if not set(one["peerURLs"]) & set(staying)]

@@ -17,13 +17,14 @@
       files: ["{{ __etcd_directory }}/ca.crt", "{{ __etcd_directory }}/member.crt", "{{ __etcd_unit }}"]
   throttle: 1
 
-- name: Form the cluster, or replace a lost member
+- name: Form the cluster, or add and remove members one at a time
   pgha.cluster._node:
     call: etcd.member.join
     with:
       member: "{{ __etcd_member }}"
       found: "{{ __etcd_found }}"
       replace: "{{ etcd_replace_member }}"
+  throttle: 1
 
 - name: Wait until the member has a quorum
   pgha.cluster._node:

@@ -27,7 +27,8 @@ def gateway_in(directory: Path) -> Gateway:
     if not shutil.which("etcd"):
         pytest.skip("needs etcd")
     key, certificate = str(directory / "key"), str(directory / "certificate")
-    subject = ["-subj", "/CN=etcd", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate]
+    names = ",".join(f"IP:127.0.0.{number}" for number in range(1, 8))
+    subject = ["-subj", "/CN=etcd", "-addext", f"subjectAltName={names}", "-keyout", key, "-out", certificate]
     curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
     subprocess.run(["openssl", "req", "-x509", *curve, *subject], check=True, capture_output=True)
     return Gateway({"lost": "127.0.0.2", "one": "127.0.0.1"}, free_port(), certificate, certificate, key)

@@ -16,8 +16,9 @@ from ansible_collections.pgha.cluster.tests.support.local.module_process import 
 MEMBERS = {"n1": "192.0.2.11", "n2": "192.0.2.12", "v1": "2001:db8::19"}
 
 
-def found(*tokens):
-    return {name: {"token": token, "nonce": name} for name, token in zip(MEMBERS, tokens, strict=True)}
+def found(*tokens, size=3, listed=()):
+    rest = {"size": size, "listed": listed}
+    return {name: {"token": token, "nonce": name, **rest} for name, token in zip(MEMBERS, tokens, strict=True)}
 
 
 def step(tmp_path, name, tokens=("", "", ""), **changes):
@@ -32,8 +33,8 @@ def step(tmp_path, name, tokens=("", "", ""), **changes):
     [
         (("a", "a", "a"), []),
         (("", "a", "a"), []),
-        (("a", "a", ""), ["replace the member"]),
-        (("a", "a", "b"), ["replace the member"]),
+        (("a", "a", ""), ["join the cluster"]),
+        (("a", "a", "b"), ["join the cluster"]),
         (("", "", "a"), ["form a new cluster"]),
         (("b", "", "a"), ["form a new cluster"]),
     ],
@@ -41,6 +42,20 @@ def step(tmp_path, name, tokens=("", "", ""), **changes):
 def test_the_cluster_of_the_majority_is_kept(tmp_path, tokens, done):
     assert step(tmp_path, "join", tokens)["done"] == done
     assert (membership.plan(found(*tokens)).token == "a") == (done != ["form a new cluster"])
+
+
+@pytest.mark.parametrize("evidence", [{"size": 1}, {"listed": ["n1"]}])
+def test_a_growing_cluster_is_not_taken_for_a_lost_one(evidence):
+    assert membership.plan(found("a", "", "", **evidence)) == membership.Plan("a", ("n1",))
+
+
+def test_a_member_that_was_removed_holds_nothing():
+    assert membership.plan(found("a", "a", "a", listed=["n1", "n2"])).holders == ("n1", "n2")
+
+
+def test_two_working_clusters_are_refused():
+    with pytest.raises(PghaError, match="n1 versus n2"):
+        membership.plan(found("a", "b", "", size=1))
 
 
 def test_data_counts_only_with_its_wal_and_at_its_address(tmp_path):
@@ -75,7 +90,7 @@ def test_a_new_member_starts_without_its_previous_data(tmp_path):
     assert (tmp_path / "data.previous/member/wal").is_dir()
     assert len(list(tmp_path.glob("data.previous-*/earlier"))) == 1
     # Interrupted before etcd has run, it is still no holder.
-    assert member.token() == ""
+    assert member.stored() == ("", 0)
 
 
 def test_a_member_with_damaged_data_is_replaced_on_request():
