@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Removes a standby from the cluster. Remove it from the inventory only afterwards. Its data is kept, and its secrets are deleted.
+# On the stack vote, a node that is also put into the group pgha_vote becomes the witness.
 # An interrupted run can be repeated; until then the status reports the unfinished removal.
 #
 #   ansible-playbook -i <inventory> playbooks/remove_standby.yml -e pgha_target=n3 [--check --diff]
@@ -95,6 +96,7 @@
           cluster: "{{ pgha_config.cluster_name }}"
           duties:
             node: true
+            stays_witness: "{{ inventory_hostname == pgha_topology.vote }}"
             config: "{{ postgresql_config_directory | default(omit) }}"
             password_file: "{{ postgresql_password_file | default(omit) }}"
       when: inventory_hostname == pgha_config.target and not ansible_check_mode
@@ -134,7 +136,7 @@
       ansible.builtin.debug:
         msg:
           - "{{ pgha_leaving }} has left the cluster. {{ hostvars['localhost']['pgha_removal']['kept'] }}"
-          - "Next: remove {{ pgha_leaving }} from the inventory."
+          - "Next: remove {{ pgha_leaving }} from {{ 'the database nodes of the inventory' if __pgha_stays else 'the inventory' }}."
       run_once: true
 
 - name: Show the status

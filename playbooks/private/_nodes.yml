@@ -145,7 +145,7 @@
       when: "'monitoring' in __pgha_due and not pgha_config.monitoring and 'prometheus-node-exporter.service' in host_running.split()"
 
 # Only now, because the nodes have used it until they were reconfigured.
-- name: Remove an etcd member that is no longer needed
+- name: Remove an etcd member or a relay that is no longer needed
   hosts: "{{ __pgha_nodes + groups['pgha_vote'] | default([]) }}"
   any_errors_fatal: true
   max_fail_percentage: 99
@@ -166,3 +166,11 @@
       when:
         - "'etcd-server' in host_installed.split()"
         - inventory_hostname not in pgha_config.etcd_layout.members | default({})
+
+    - name: Remove the relay
+      ansible.builtin.include_role:
+        name: pgha.cluster.vote_relay
+        tasks_from: remove
+      vars:
+        vote_relay_name: "{{ pgha_config.cluster_name }}"
+      when: pgha_config.capabilities.election and 'pgha-relay-' ~ vote_relay_name ~ '.service' in host_running.split()

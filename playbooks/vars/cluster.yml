@@ -6,8 +6,10 @@
 pgha_config: "{{ '*' | pgha.cluster._resolved }}"
 
 # Host patterns. A group that the inventory lacks would cause a warning, and an empty list an error.
+# A node that is being removed is in none of them, unless it becomes the witness.
 __pgha_without: "!{{ pgha_leaving | default('localhost', true) }}"
-__pgha_nodes: [pgha_database, "{{ __pgha_without }}"]
+__pgha_stays: "{{ pgha_leaving | default('') in groups['pgha_vote'] | default([]) }}"
+__pgha_nodes: "{{ groups['pgha_database'] | reject('eq', pgha_leaving) if __pgha_stays else ['pgha_database', __pgha_without] }}"
 __pgha_proxy_hosts: "{{ __pgha_nodes + groups['pgha_proxy'] | default([]) }}"
 __pgha_backup_hosts: "{{ __pgha_nodes + groups['pgha_backup'] | default([]) }}"
 __pgha_hosts: "{{ __pgha_proxy_hosts + groups['pgha_vote'] | default([]) + groups['pgha_backup'] | default([]) }}"

@@ -38,7 +38,7 @@ from .managers.agent import AgentManager
 JOURNAL = Path("/var/lib/pgha-removal")
 """Exists on the primary from just before its shutdown until it runs again."""
 UNITS = Path("/etc/systemd/system")
-AGENT = Path("/usr/bin/pgha-agent")
+AGENT, AGENT_STATE = Path("/usr/bin/pgha-agent"), "/var/lib/pgha-agent"
 STOP_SECONDS = 3600.0
 MANAGERS = (
     "pgha-observer", "pgha-site", "pgha-standby", "pgha-rejoin", "pgha-catch-up", "pgha-recall", "patroni", "pacemaker",
@@ -53,7 +53,7 @@ PROXIES = (
     "pgha-vip-check", "pgha-pgpool", "pgha-pgpool-keepalive", "pgha-pgbouncer-expiry", "pgha-pgbouncer", "pgha-haproxy",
 )  # fmt: skip
 MANAGER_STATE = (
-    "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
+    AGENT_STATE, "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
     "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",
 )  # fmt: skip
 """Set aside, so that a later deploy finds an existing database and no cluster."""
@@ -75,6 +75,7 @@ class Duties:
     :ivar config: PostgreSQL's configuration directory, if it is not below ``/etc/postgresql``.
     :ivar stays_primary: its PostgreSQL and that exporter keep running.
     :ivar reads_backups: it keeps its access to the repositories.
+    :ivar stays_witness: its member of etcd keeps running.
     """
 
     node: bool = False
@@ -83,6 +84,7 @@ class Duties:
     password_file: str = PASSWORD_FILE
     stays_primary: bool = False
     reads_backups: bool = False
+    stays_witness: bool = False
 
 
 @dataclass
@@ -118,9 +120,18 @@ class Removal:
         control = pgdata.control(instance.data, instance.binaries, self.runner)
         return control.state if control else None
 
+    def _agent_runs(self) -> bool:
+        return AGENT.exists() and self.runner(["systemctl", "is-active", "pgha-agent"], timeout=30).rc == 0
+
+    def _remove_vips(self, vips: Sequence[str]) -> None:
+        for vip in vips:
+            if self.runner(["ip", "-oneline", "address", "show", "to", vip], timeout=10).stdout:
+                self._run("ip", "address", "flush", "to", vip)
+                self.done.append(f"removed the VIP {vip}")
+
     def _stop(self, instance: Instance) -> None:
         # pgha-agent leaves PostgreSQL running when it stops, and starts it again unless it is paused.
-        if AGENT.exists() and self.runner(["systemctl", "is-active", "pgha-agent"], timeout=30).rc == 0:
+        if self._agent_runs():
             AgentManager(config.load()).set_paused(True)
             self._run("systemctl", "stop", instance.unit)
         self._disable(MANAGERS)
@@ -140,6 +151,15 @@ class Removal:
         self._stop(instance)
         if was_running and self._state(instance) not in _STANDBY:
             raise promoted
+
+    def withdraw(self, instance: Instance, vips: Sequence[str]) -> None:
+        """Stop a standby of pgha-agent for good, while its primary goes on."""
+        if self._agent_runs():
+            # The agent refuses this on a primary. On a standby, commits stop waiting for it before it stops.
+            AgentManager(config.load()).leave(automatic=False)
+        self.stop_standby(instance)
+        self._remove_vips(vips)
+        self._set_aside([Path(AGENT_STATE)])
 
     def free_primary(self, instance: Instance, slots: Sequence[str]) -> None:
         """Restart the primary under systemd, and drop the slots that would retain WAL for the standbys."""
@@ -199,7 +219,7 @@ class Removal:
 
     def delete_secrets(self, duties: Duties) -> None:
         """Delete the passwords and keys that the host no longer needs. Those of other clusters stay."""
-        patterns = [f"etc/pgha/etcd/{self.cluster}/*.key*"]
+        patterns = [] if duties.stays_witness else [f"etc/pgha/etcd/{self.cluster}/*.key*"]
         if duties.zookeeper:
             patterns.append("etc/pgha/zookeeper/*.key*")
         if not duties.reads_backups:
@@ -254,10 +274,7 @@ class Removal:
             self._disable(ON_NODES)
         if duties.zookeeper:
             self._disable(["pgha-zookeeper"])
-        for vip in vips:
-            if self.runner(["ip", "-oneline", "address", "show", "to", vip], timeout=10).stdout:
-                self._run("ip", "address", "flush", "to", vip)
-                self.done.append(f"removed the VIP {vip}")
+        self._remove_vips(vips)
         self.delete_secrets(duties)
         if duties.node:
             self._set_aside(map(Path, MANAGER_STATE))

@@ -37,6 +37,14 @@ def stop_standby(cluster: str, instance: Instance) -> Result:
 
 
 @acts
+def withdraw(cluster: str, instance: Instance, vips: list[str]) -> Result:
+    """Stop a standby of pgha-agent for good, while its primary goes on."""
+    removal = Removal(cluster, run)
+    removal.withdraw(instance, vips)
+    return _result(removal)
+
+
+@acts
 def free_primary(cluster: str, instance: Instance, slots: list[str], token: str) -> Result:
     """Restart the primary under systemd. Detached, so that PostgreSQL starts again even if the controller is lost."""
 

@@ -70,7 +70,7 @@ def joining(cluster: ClusterState) -> list[str]:
 
 
 def _refuse_unlisted(cluster: ClusterState, leaving: str) -> None:
-    """Refuse to evict a member that the inventory omits: the others would fence it, even if it is the primary."""
+    """Refuse to evict a member that the inventory omits: the others would fence or drop it, even a primary."""
     if unlisted := [name for name in cluster.manager.unlisted if name != leaving]:
         raise PghaError(
             f"The cluster has {' and '.join(unlisted)}, which the inventory does not list.",

@@ -10,6 +10,7 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
+from ..model.capabilities import capabilities_of
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig
 from ..model.manager import Membership
@@ -20,22 +21,33 @@ from .membership import in_service, no_even_split, single_primary, stable
 from .reasons import NAME_TARGET, no_such_node
 
 
-def _target(node: NodeState) -> Reason:
+def _target(cluster: ClusterState, node: NodeState) -> Reason:
     name, state = node.name, node.member.membership
     if node.member.needed_because:
         return unsafe("needed", f"{name} must stay: {node.member.needed_because}.")
-    if state is Membership.LOST:
+    # A silent agent is no obstacle if the node can be stopped. And an election needs no proof that a node is off.
+    silent = state is Membership.LOST and not (cluster.capabilities.agent and node.role is not Role.UNKNOWN)
+    if silent and not cluster.capabilities.election:
         return unknown("not_proven_off", f"{name} is lost and not confirmed to be off.")
     if node.is_primary:
         return unsafe("is_primary", f"{name} is the primary: run switchover.yml first.")
     if node.role is not Role.UNKNOWN:
         return safe("answers", f"{name} is reachable: its services will be stopped, and its secrets deleted.")
-    if state is Membership.OFFLINE:
+    if silent or state is Membership.OFFLINE:
         kept = "It keeps the cluster's secrets, so erase its disks."
-        return safe("proven_off", f"{name} is unreachable, and the cluster reports it as offline. {kept}")
+        return safe(
+            "proven_off",
+            f"{name} is unreachable, and the cluster reports it as {'lost' if silent else 'offline'}. {kept}",
+        )
     return unknown(
         "not_proven_off", f"{name} is unreachable and not confirmed to be off ({state}); it may still be running."
     )
+
+
+def _unfinished(cluster: ClusterState, target: str) -> bool:
+    """Return whether pgha-agent has forgotten a node whose slot, which goes last, still retains WAL."""
+    slots = (slot.name for node in cluster.others(target) for slot in node.replication.slots)
+    return cluster.capabilities.agent and slot_name(target) in slots
 
 
 def remove_verdict(cluster: ClusterState, target: str) -> Verdict:
@@ -43,16 +55,17 @@ def remove_verdict(cluster: ClusterState, target: str) -> Verdict:
     node, remaining = cluster.node(target), cluster.others(target)
     if node is None:
         return judge([no_such_node(cluster, target)])
-    if cluster.manager.quorum and node.member.membership is Membership.UNKNOWN:
+    if cluster.manager.quorum and node.member.membership is Membership.UNKNOWN and not _unfinished(cluster, target):
         return judge(
             [unsafe("no_member", f"{target} is not a member of the cluster: just remove it from the inventory.")]
         )
-    reasons = [single_primary(cluster.nodes), *stable(cluster), _target(node)]
-    if len(remaining) < 2:
+    reasons = [single_primary(cluster.nodes), *stable(cluster), _target(cluster, node)]
+    alone = len(remaining) == 1 and capabilities_of(cluster.stack, 1).election
+    if len(remaining) < 2 and not alone:
         names = ", ".join(other.name for other in remaining) or "no node"
         reasons.append(unsafe("too_few", f"only {names} would be left; a cluster needs two nodes."))
     reasons += in_service(remaining)
-    if not node.is_primary and not any(other.is_working_standby for other in remaining):
+    if not (node.is_primary or alone) and not any(other.is_working_standby for other in remaining):
         reasons.append(unsafe("last_standby", "no streaming standby would be left."))
     reasons += no_even_split(cluster, remaining)
     return judge(reasons)

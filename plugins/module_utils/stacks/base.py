@@ -84,9 +84,10 @@ class Stack:
 
     def _manager(self, report: ManagerReport, crms: Mapping[str, Facts]) -> ManagerState:
         known = {member.name for member in report.members}
-        # Only Corosync evicts a node that the new configuration leaves out. Debian's packages start a single-node
-        # cluster of their own.
-        evicts = self.capabilities.corosync and len(known) > 1
+        # Corosync and an election evict a node that the new configuration leaves out. Debian's packages start a
+        # single-node cluster of their own.
+        elects = any(capabilities_of(self.name, len(nodes)).election for nodes in (known, crms))
+        evicts = (self.capabilities.corosync and len(known) > 1) or elects
         return ManagerState(
             running=report.running,
             quorum=report.quorum,

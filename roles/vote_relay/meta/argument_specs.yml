@@ -7,7 +7,7 @@ argument_specs:
       - Runs HAProxy as a relay from a port on the witness to the primary's address. It is stateless and can serve several
         clusters, each on its own port.
     options:
-      vote_relay_name:
+      vote_relay_name: &name
         type: str
         default: main
         description: The name of the cluster, used in the names of the unit and the configuration file.
@@ -50,3 +50,9 @@ argument_specs:
         type: int
         default: 700
         description: The timeout for a response from the primary after it has accepted the connection, in milliseconds.
+  remove:
+    short_description: Stop this cluster's relay, and delete its files
+    description: The package and the relays of other clusters stay.
+    version_added: 0.5.0
+    options:
+      vote_relay_name: *name

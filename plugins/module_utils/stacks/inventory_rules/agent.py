@@ -18,6 +18,7 @@ from .base import InventoryRules
 
 QNETD_PORT = 5403
 MAX_NODES = 7
+BECOMES_WITNESS = "A node that remove_standby.yml removes can become the witness: put it into this group too"
 
 
 def _fencing_problems(inventory: Inventory, *, can_use_etcd: bool) -> Iterator[Problem]:
@@ -59,7 +60,7 @@ def _election_problems(inventory: Inventory) -> Iterator[Problem]:
         yield Problem(
             "pgha_vote",
             f"has {witnesses} host(s); {nodes} nodes need exactly one witness, or a split into halves would leave "
-            "neither with a majority in etcd",
+            f"neither with a majority in etcd. {BECOMES_WITNESS}",
         )
     if nodes == 1 and inventory.values["replication_mode"] == "strict":
         yield Problem("pgha_replication_mode", "strict needs a standby, and there is only one node; use sync")
@@ -165,7 +166,8 @@ class VoteRules(AgentRules):
             return
         if len(inventory.witnesses) != 1:
             yield Problem(
-                "pgha_vote", f"has {len(inventory.witnesses)} host(s); the stack vote needs exactly one witness"
+                "pgha_vote",
+                f"has {len(inventory.witnesses)} host(s); two nodes need exactly one witness. {BECOMES_WITNESS}",
             )
             return
         witness, port = inventory.witnesses[0], inventory.values["relay_port"]

@@ -80,7 +80,8 @@ def test_binaries_that_cannot_read_the_data_are_refused() -> None:
 
 
 @pytest.mark.parametrize(
-    ("stack", "leaving", "refused"), [("pacemaker", "", True), ("pacemaker", "n3", False), ("vote", "", False)]
+    ("stack", "leaving", "refused"),
+    [("pacemaker", "", True), ("pacemaker", "n3", False), ("vote", "", True), ("keepalived", "", False)],
 )
 def test_a_member_that_the_inventory_omits_is_refused(stack: str, leaving: str, refused: bool) -> None:
     servers = [{"name": "n1", "stack": stack, "member": "online", "beside": ["n3"]}]

@@ -52,9 +52,10 @@ def now(
     accept_split_brain=False,
     one_disk=False,
     missing=0,
+    stack="pacemaker",
 ) -> ClusterState:
     return replace(
-        cluster_of([node_state(**vars(one)) for one in servers], "drbd" if one_disk else "pacemaker"),
+        cluster_of([node_state(**vars(one)) for one in servers], "drbd" if one_disk else stack),
         config=ClusterConfig(witness="v1" if vote else "", fenced=fenced, accept_split_brain=accept_split_brain),
         manager=ManagerState(running=True, quorum=quorum, votes=Votes(4, 4 - missing), maintenance_until=window),
     )
@@ -140,6 +141,10 @@ REMOVE = [
         Value.UNSAFE,
         ["is_primary"],
     ),
+    ("one of two on vote", now(N1, N3, stack="vote"), Value.SAFE, []),
+    ("lost in an election", now(N1, N2, replace(SILENT, member="unclean"), stack="vote"), Value.SAFE, []),
+    ("lost in a pair", now(N1, replace(SILENT, member="unclean"), stack="vote"), Value.UNKNOWN, ["not_proven_off"]),
+    ("without its agent", now(N1, replace(N3, role="stopped", member="unclean"), stack="vote"), Value.SAFE, []),
     ("one of two", now(N1, N3), Value.UNSAFE, ["too_few", "last_standby"]),
     ("no primary", now(replace(N1, role="stopped"), N2, N3), Value.UNKNOWN, ["no_primary", "not_running"]),
     ("no quorum", now(N1, N2, DEAD, quorum=False), Value.UNKNOWN, ["no_quorum"]),
