@@ -9,7 +9,7 @@ import math
 
 from ...common.durations import Durations
 from ...quorum import election, ledger
-from ...quorum.model import Ledger, Observation, Postgres
+from ...quorum.model import Ledger, Postgres
 from . import conduct
 from .conduct import View
 
