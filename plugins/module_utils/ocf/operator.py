@@ -79,12 +79,3 @@ def restart_primary(settings: Settings, runner: Runner) -> None:
     finally:
         window.close()
         store.restarting.unlink(missing_ok=True)
-
-
-def doubt(record: Record) -> str:
-    """Return why a node that has diverged may hold acknowledged commits that the primary lacks; empty if it cannot."""
-    if record.stray or record.data is Data.NEW:
-        return "this node was a primary outside the cluster's terms, so only it may have some commits"
-    if record.config.lossy_term > record.last_followed:
-        return "the primary was promoted by the operator or in async mode, so only this node may have some commits"
-    return ""

@@ -37,6 +37,15 @@ def is_locked_out(record: Record, name: str, *, locked: bool) -> bool:
     return locked and (record.stray or not config.term or (config.primary != name and config.start > 0))
 
 
+def doubt(record: Record) -> str:
+    """Return why a node that has diverged may hold acknowledged commits that the primary lacks; empty if it cannot."""
+    if record.stray or record.data is Data.NEW:
+        return "this node was a primary outside the cluster's terms, so only it may have some commits"
+    if record.config.lossy_term > record.last_followed:
+        return "the primary was promoted by the operator or in async mode, so only this node may have some commits"
+    return ""
+
+
 def rebuilt(record: Record) -> Record:
     """Return the record of a node whose data directory is being replaced or rewound."""
     data = Data.NEW if record.data is Data.NEW else Data.REBUILT

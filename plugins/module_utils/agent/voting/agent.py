@@ -137,7 +137,7 @@ class Agent:
             holds = decide.may_be_primary(o.record, o.name) if o.config.term else standing.role is Role.PRIMARY
             serves = self._state in ("primary", "unknown") and o.own.postgres is Postgres.PRIMARY
             able = self._probes.sound and not (paused or failure or self.error or self.standing.is_out or self.ending)
-            stands = conduct.is_eligible(o) and not self.key.problem and not self.candidacy.rests(self.clock())
+            stands = conduct.is_eligible(o) and self.key.decides and not self.candidacy.rests(self.clock())
             own = Beat(
                 o.own,
                 standing.role.value,

@@ -189,6 +189,8 @@ def serve(agent: Agent, notifier: SystemdNotifier, stopped: threading.Event) -> 
     for worker in agent.workers:
         worker.stop()
     agent.events.log("stopped", "pgha-agent stopped; PostgreSQL and the VIPs are unchanged")
+    agent.heartbeats.worker.thread.join()
+    agent.heartbeats.transport.close()
     control.close()
 
 

@@ -70,6 +70,12 @@ class EtcdKey:
         self.answered_at, self.problem = -math.inf, "It has not answered yet."
         self.worker = Worker("etcd", self._step)
 
+    @property
+    def decides(self) -> bool:
+        """Whether the key was usable a moment ago. One failed request does not show that it no longer is."""
+        known = self.reading is not None and self.reading.ledger is not None
+        return known and (not self.problem or self._clock() - self.answered_at < 2 * ROUTINE_SECONDS)
+
     def ask(self, reading: Reading | None, ledger: Ledger | None, *, urgent: bool) -> None:
         """Have a value written if the key is still as in that reading.
 

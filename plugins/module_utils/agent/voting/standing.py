@@ -16,7 +16,6 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.unknown import Unknown
-from ...ocf.operator import doubt
 from ...quorum import decide, election
 from ...quorum.model import Configuration, Observation, Postgres, Quorum, Record
 from ...runtime import records, site_state
@@ -80,7 +79,7 @@ class Standing:
             if self.is_out or not config.start or server.store.record() != o.record:
                 return
             if decide.is_locked_out(o.record, o.name, locked=server.instance.lock.exists()):
-                proven = not doubt(o.record)
+                proven = not decide.doubt(o.record)
                 self._save(StateRecord(config.term, Role.OUT, self._boot, was_primary=True, may_rejoin=proven))
             elif config.primary != o.name:
                 self._save(StateRecord(config.term, Role.STANDBY, self._boot))

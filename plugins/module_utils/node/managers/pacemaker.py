@@ -26,6 +26,7 @@ from ...pacemaker.changes import change_node, clear_failures, promoted_nodes, re
 from ...pacemaker.forced_promotion import READY, promotion_change
 from ...pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
 from ...postgres.gateway import QUERY_SECONDS, query
+from ...quorum import decide
 from ...runtime import records
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
@@ -121,7 +122,7 @@ class PacemakerManager(Manager):
         fenced = records.stored(Path(RUN_DIRECTORY, FENCED))
         view = replace(view, sick={name: why for name, why in fenced.items() if view.members.get(name) == "offline"})
         locked = self._lock.exists()
-        doubt = operator.doubt(operator.read(self._settings)) if locked or resuming else ""
+        doubt = decide.doubt(operator.read(self._settings)) if locked or resuming else ""
         return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)
 
     def is_paused(self) -> bool:

@@ -9,7 +9,7 @@ from dataclasses import asdict, replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import seeded
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import attributes, operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import attributes
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum import (
     decide,
     election,
@@ -131,10 +131,10 @@ def test_a_rewind_is_automatic_only_after_a_lossless_promotion():
     o = seen_by("b", "ab", away="a")
     won = election.campaign(replace(o, own=replace(o.own, candidate=True))).config
     assert won.primary == "b"
-    assert not operator.doubt(replace(old, config=won))
-    assert operator.doubt(replace(old, config=election.forced(o.record, "b", 0).config))
+    assert not decide.doubt(replace(old, config=won))
+    assert decide.doubt(replace(old, config=election.forced(o.record, "b", 0).config))
     lagging = replace(o.record, config=replace(o.config, quorums=(Quorum(("b",)),)))
-    assert operator.doubt(replace(old, config=election.campaign(replace(o, own=replace(o.own, record=lagging))).config))
+    assert decide.doubt(replace(old, config=election.campaign(replace(o, own=replace(o.own, record=lagging))).config))
 
 
 @pytest.mark.parametrize("setting", ['"db2"', 'ANY 1 ("db2", "db3")', ""])

@@ -6,6 +6,7 @@
 import contextlib
 import dataclasses
 import threading
+import time
 from pathlib import Path
 
 import pytest
@@ -81,7 +82,7 @@ class Three:
             return Completed(0, "", "")
 
         stopped = threading.Event()
-        agent = Agent(self.configs[name], EventLog(lambda _level, line: print(name, line), lambda _event: None), runner)
+        agent = Agent(self.configs[name], EventLog(lambda _level, line: print(f"{time.monotonic():.2f}", name, line), lambda _event: None), runner)
         thread = threading.Thread(target=daemon.serve, args=(agent, SystemdNotifier({}), stopped))
         thread.start()
         self.running[name] = stopped, thread
@@ -105,7 +106,7 @@ class Three:
             with contextlib.suppress(client.NoResponseError, client.RefusedError):
                 return condition()
 
-        wait_until(holds, 60, what)
+        wait_until(holds, 15, what)
 
     def until_it_leads(self, name, quorum):
         def leads():
