@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ..common.unknown import Unknown
 from . import election, primary
-from .model import ALONE, Data, Observation, Postgres, Quorum, Record
+from .model import ALONE, Configuration, Data, Observation, Postgres, Quorum, Record
 
 
 @dataclass(frozen=True)
@@ -46,6 +46,16 @@ def doubt(record: Record) -> str:
     return ""
 
 
+def may_run(o: Observation) -> bool:
+    """Return whether PostgreSQL may run as a standby.
+
+    With etcd, a node that is locked out may do so during an election: it streams from no primary then, and can be the
+    last one with some commits.
+    """
+    needed = o.policy.etcd and is_bound_by_vote(o) and o.record.data is Data.COMPLETE
+    return needed or not is_locked_out(o.record, o.name, locked=o.locked)
+
+
 def rebuilt(record: Record) -> Record:
     """Return the record of a node whose data directory is being replaced or rewound."""
     data = Data.NEW if record.data is Data.NEW else Data.REBUILT
@@ -57,8 +67,15 @@ def is_bound_by_vote(o: Observation) -> bool:
     return o.record.promised > o.config.term
 
 
+def _may_have_forgotten_vote(o: Observation) -> bool:
+    """Return whether this node has lost its record, and etcd has not shown since that no election is under way."""
+    unproven = o.policy.etcd and o.record.data is Data.NEW and o.record.follows != o.config.term
+    return unproven and (o.ledger is None or o.ledger.term > o.config.term)
+
+
 def _may_follow(o: Observation) -> bool:
-    return o.config.primary != o.name and o.config.start > 0 and not is_bound_by_vote(o) and not o.locked
+    bound = is_bound_by_vote(o) or _may_have_forgotten_vote(o)
+    return o.config.primary != o.name and o.config.start > 0 and not bound and not o.locked
 
 
 def changes_term(o: Observation) -> bool:
@@ -99,12 +116,20 @@ def _follow(o: Observation) -> Record:
     return record
 
 
+def _is_own_win(o: Observation, config: Configuration) -> bool:
+    """Return whether this is what this node has written to etcd as a candidate, and not yet stored itself."""
+    return o.policy.etcd and config.primary == o.name and not config.serial and o.record.term >= config.term
+
+
 def _learn(o: Observation) -> Record:
     record = o.record
     known = [one.record.config for one in o.others.values()] + ([o.ledger.config] if o.ledger else [])
     newest = max(known, key=lambda one: one.version, default=o.config)
     if newest.version <= o.config.version:
         return record
+    if _is_own_win(o, newest):
+        current = record.term == newest.term and record.data is Data.COMPLETE
+        return election.as_primary(record, newest) if current else replace(record, config=newest)
     if newest.primary == o.name or (o.name in newest.admitted and record.last_followed < newest.term):
         # It stored that term before it led or followed it, so its record has been replaced by an older one.
         record = replace(record, data=Data.NEW)
@@ -135,7 +160,8 @@ def advance(o: Observation) -> Record:
 def upstream(o: Observation) -> Upstream:
     """Return where this standby must get WAL from."""
     if o.own.candidate:
-        return Upstream(election.donor(o))
+        elected = o.policy.etcd and election.sufficient_votes(o) is not None
+        return Upstream("" if elected else election.donor(o))
     return Upstream(o.config.primary, confirms=True) if _may_follow(o) and not changes_term(o) else Upstream()
 
 

@@ -29,9 +29,13 @@ def holds_admission(o: Observation) -> bool:
     return is_admitted(o.config, o.own) and (o.leased or not o.policy.uses_lease)
 
 
-def _elects(config: Configuration, quorum: Quorum, voted: AbstractSet[str], covered: AbstractSet[str]) -> bool:
-    """Return whether these nodes overlap every set that can have confirmed a commit, or can win another election."""
-    if config.primary in covered and len(voted & set(quorum.voters)) >= quorum.size:
+def _elects(o: Observation, quorum: Quorum, voted: AbstractSet[str], covered: AbstractSet[str]) -> bool:
+    """Return whether these nodes overlap every set that can have confirmed a commit, or can win another election.
+
+    etcd rules out the other election. So there the last primary's companions need not be of its quorum.
+    """
+    companions = voted - {o.config.primary} if o.policy.etcd else voted & set(quorum.voters)
+    if o.config.primary in covered and len(companions) >= quorum.size:
         return True
     return len(covered & set(quorum.voters)) > len(quorum.voters) - quorum.size
 
@@ -58,7 +62,7 @@ def is_elected(o: Observation, voted: AbstractSet[str] = frozenset(), covered: A
     voted, covered = {o.name, *voted}, {o.name, *covered}
     if config.primary not in covered and may_have_been_dropped(o):
         return False
-    return all(_elects(config, quorum, voted, covered) for quorum in config.quorums)
+    return all(_elects(o, quorum, voted, covered) for quorum in config.quorums)
 
 
 def _votes(o: Observation) -> list[Report]:
@@ -74,8 +78,10 @@ def comparable_position(o: Observation, other: Report) -> tuple[int, int] | None
 
 
 def is_covered(o: Observation, voter: Report) -> bool:
-    """Return whether this node has all of a voter's WAL."""
-    mine, theirs = o.own.position, comparable_position(o, voter)
+    """Return whether this node has all of a voter's WAL. With etcd, what the last primary began without is left out."""
+    config, mine, theirs = o.config, o.own.position, comparable_position(o, voter)
+    if o.policy.etcd and config.start and theirs is not None and theirs[0] < config.term:
+        theirs = min(theirs, (config.parent, config.start))
     return mine is not None and theirs is not None and theirs <= mine
 
 
@@ -116,11 +122,14 @@ def _without_unaware_standbys(o: Observation, electors: AbstractSet[str]) -> tup
     """
     quorums, old = first_quorums(o), o.config
     elsewhere = () if old.primary == o.name else (old.primary, *old.admitted)
-    voters = tuple(name for name in quorums[0].voters if name in (*electors, *elsewhere))
-    return tuple(dict.fromkeys((replace(quorums[0], voters=voters), *quorums)))
+    first = replace(quorums[0], voters=tuple(name for name in quorums[0].voters if name in (*electors, *elsewhere)))
+    if o.policy.etcd and not first.voters and any(quorum.waits for quorum in quorums):
+        first = Quorum(tuple(sorted(electors)), waits=True)
+    return tuple(dict.fromkeys((first, *quorums)))
 
 
-def _as_primary(record: Record, config: Configuration) -> Record:
+def as_primary(record: Record, config: Configuration) -> Record:
+    """Return the record of a node that holds the term of a configuration."""
     term = config.term
     return replace(
         record, term=term, vote=config.primary, config=config, follows=term, follows_from=0, wal_term=term,
@@ -128,23 +137,22 @@ def _as_primary(record: Record, config: Configuration) -> Record:
     )  # fmt: skip
 
 
-def _won(o: Observation, electors: AbstractSet[str]) -> Record:
+def _won(o: Observation, electors: AbstractSet[str]) -> Configuration:
     record, old = o.record, o.config
     lossy = old.primary != o.name and not (old.synchronous or o.policy.etcd)
-    config = Configuration(
+    return Configuration(
         record.term,
         primary=o.name,
         quorums=_without_unaware_standbys(o, electors),
         parent=o.own.position[0] if o.own.position else record.last_followed,
         lossy_term=record.term if lossy else old.lossy_term,
     )
-    return replace(_as_primary(record, config), electors=() if o.policy.etcd else tuple(sorted(electors)))
 
 
 def forced(record: Record, name: str, highest_term: int) -> Record:
     """Return the record of a node that the operator, or the first deploy, makes the primary without an election."""
     term = max(record.term, highest_term) + FORCED_STEP
-    return _as_primary(record, Configuration(term, primary=name, parent=record.last_followed, lossy_term=term))
+    return as_primary(record, Configuration(term, primary=name, parent=record.last_followed, lossy_term=term))
 
 
 def adopted(record: Record, config: Configuration, in_effect: Quorum) -> Record:
@@ -154,7 +162,7 @@ def adopted(record: Record, config: Configuration, in_effect: Quorum) -> Record:
     known, so none can win an election until it has caught up.
     """
     config = replace(config, quorums=tuple(dict.fromkeys((in_effect, ALONE))), admitted={})
-    return replace(_as_primary(record, config), last_standby="")
+    return replace(as_primary(record, config), last_standby="")
 
 
 def has_won(o: Observation) -> bool:
@@ -165,9 +173,8 @@ def has_won(o: Observation) -> bool:
 
 
 def may_promote(o: Observation) -> bool:
-    """Return whether this node has won, and its electors or etcd know that. The operator's order needs neither."""
-    known = o.registered or o.config.lossy_term == o.config.term if o.policy.etcd else not o.record.electors
-    return o.own.candidate and has_won(o) and known
+    """Return whether this node has won, and its electors know that. With etcd it has learnt of its win from there."""
+    return o.own.candidate and has_won(o) and not o.record.electors
 
 
 def _knows_result(o: Observation, elector: str) -> bool:
@@ -182,9 +189,6 @@ def has_open_ballot(record: Record, name: str) -> bool:
 def _with_ballot(o: Observation) -> Record:
     """Start a new term, unless this node's last ballot is still open."""
     record, others = o.record, [one.record for one in o.others.values()]
-    if o.policy.etcd:
-        claimed = o.ledger.term if o.ledger and o.ledger.candidate == o.name else 0
-        return replace(record, term=claimed, vote=o.name) if claimed > record.term else record
     contested = any(one.term > record.term or (one.term == record.term and one.vote != o.name) for one in others)
     if has_open_ballot(record, o.name) and not contested:
         return record
@@ -197,19 +201,45 @@ def _has_stopped_streaming(o: Observation, voter: Report) -> bool:
     return voter.detached or (o.policy.is_pair and o.config.primary == o.name)
 
 
+def sufficient_votes(o: Observation) -> frozenset[str] | None:
+    """Return the other nodes whose votes elect this candidate; None while it needs more votes or more WAL."""
+    votes = [one for one in _votes(o) if _has_stopped_streaming(o, one)]
+    voted, covered = frozenset(one.name for one in votes), {one.name for one in votes if is_covered(o, one)}
+    waits = donor(o) and o.candidate_for < CATCH_UP_SECONDS
+    return voted if is_elected(o, voted, covered) and not waits else None
+
+
+def result(o: Observation) -> Configuration | None:
+    """Return the configuration that a candidate may write to etcd; None unless it is elected.
+
+    The old primary may still run, so the candidate too must have stopped streaming.
+    """
+    stands = o.own.candidate and o.own.postgres is Postgres.STANDBY and has_open_ballot(o.record, o.name)
+    voted = sufficient_votes(o) if stands and o.own.detached else None
+    return None if voted is None else _won(o, voted)
+
+
+def _voting_for(record: Record, candidate: str, term: int) -> Record:
+    if term <= record.term:
+        return record
+    return replace(record, term=term, vote=candidate, promises={**record.promises, candidate: term})
+
+
 def campaign(o: Observation) -> Record:
-    """Return the record of a candidate after its next step."""
+    """Return the record of a candidate after its next step.
+
+    With etcd that is only its ballot. It stores its win when it reads it there, so that no node hears of a win that
+    etcd has refused.
+    """
+    if o.policy.etcd:
+        return _voting_for(o.record, o.name, o.ledger.term if o.ledger and o.ledger.candidate == o.name else 0)
     if has_won(o):
         known = all(_knows_result(o, elector) for elector in o.record.electors)
         return replace(o.record, electors=()) if known else o.record
     o = replace(o, own=replace(o.own, record=_with_ballot(o)))
-    if not has_open_ballot(o.record, o.name):
+    if (voted := sufficient_votes(o)) is None:
         return o.record
-    votes = [one for one in _votes(o) if _has_stopped_streaming(o, one)]
-    voted, covered = {one.name for one in votes}, {one.name for one in votes if is_covered(o, one)}
-    if not is_elected(o, voted, covered) or (donor(o) and o.candidate_for < CATCH_UP_SECONDS):
-        return o.record
-    return _won(o, voted)
+    return replace(as_primary(o.record, _won(o, voted)), electors=tuple(sorted(voted)))
 
 
 def give_way(o: Observation) -> Record:
@@ -238,10 +268,10 @@ def _has_all(o: Observation, other: Report) -> bool:
 
 
 def _is_open(o: Observation, candidate: str, term: int) -> bool:
-    """Return whether a candidate may still win a term."""
+    """Return whether a candidate may still win a term. One that has given up may have its win on the way to etcd."""
     theirs = o.others[candidate].record if candidate in o.others else Record()
     given_up = theirs.term > term or (theirs.term == term and theirs.vote != candidate)
-    return term > o.config.term and not given_up
+    return term > o.config.term and (o.policy.etcd or not given_up)
 
 
 def vote(o: Observation) -> Record:
@@ -251,13 +281,11 @@ def vote(o: Observation) -> Record:
     )
     # The voters may elect another node meanwhile, so a win does not keep until the next request to promote.
     unused = has_won(o) and o.config.quorums != (ALONE,)
-    if unused or record.electors or has_open_ballot(record, o.name):
+    if not o.policy.etcd and (unused or record.electors or has_open_ballot(record, o.name)):
         # Its own promotion was given up, which releases its voters.
         return replace(record, term=record.term + 1, vote="", electors=())
     ballots = [
         (one.record.term, one.name) for one in o.others.values() if one.candidate and one.record.vote == one.name
     ]
     term, candidate = max(ballots, default=(0, ""))
-    if term <= record.term:
-        return record
-    return replace(record, term=term, vote=candidate, promises={**record.promises, candidate: term})
+    return _voting_for(record, candidate, term)

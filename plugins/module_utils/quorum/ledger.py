@@ -8,7 +8,7 @@ Each function returns a new value for the key. That may be written only if the k
 
 from __future__ import annotations
 
-from . import primary
+from . import election, primary
 from .model import Data, Ledger, Observation, Postgres
 
 
@@ -21,18 +21,21 @@ def claim(o: Observation) -> Ledger | None:
 
 
 def registration(o: Observation) -> Ledger | None:
-    """Register the configuration of a winner or a primary; None if etcd has it, or the term has ended."""
-    config, ledger = o.config, o.ledger
+    """Register a candidate's win or a primary's configuration; None if etcd has it, or the term has ended."""
+    won = election.result(o)
+    config, ledger = won or o.config, o.ledger
     if ledger is None or config.primary != o.name or o.record.data is not Data.COMPLETE:
         return None
-    holds = ledger.term < config.term or (ledger.term, ledger.candidate) == (config.term, o.name)
+    # A forced term has no claim. A win without one is from before the key was wiped, and the primary has moved on.
+    holds = (ledger.term < config.term and not won) or (ledger.term, ledger.candidate) == (config.term, o.name)
     return Ledger(config.term, o.name, config) if holds and config.version > ledger.config.version else None
 
 
 def enrolment(o: Observation) -> Ledger | None:
     """Create the key, or replace one that was wiped or rolled back; None unless this is certainly the primary.
 
-    The lost key may have recorded a later term. Its voters would then no longer support this one.
+    The lost key may have recorded a later term. Its voters would then no longer support this one. So the caller must
+    pass only reports that were sent after the key was lost.
     """
     config = o.config
     leads = o.own.postgres is Postgres.PRIMARY and config.primary == o.name and o.record.data is Data.COMPLETE
@@ -41,4 +44,5 @@ def enrolment(o: Observation) -> Ledger | None:
 
 def term_has_ended(o: Observation) -> bool:
     """Return whether a node has claimed a term after the one that this node knows."""
-    return o.ledger is not None and o.ledger.term > o.config.term
+    voted = max(one.record.promised for one in (o.own, *o.others.values()))
+    return max(voted, o.ledger.term if o.ledger else 0) > o.config.term

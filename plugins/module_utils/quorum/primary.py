@@ -15,7 +15,7 @@ from typing import Any
 
 from ..common.unknown import Unknown
 from .election import adopted, is_admitted
-from .model import ALONE, Observation, Postgres, Quorum, Record, Sender
+from .model import ALONE, Data, Observation, Postgres, Quorum, Record, Sender
 
 STALL_MARGIN = 0.5
 """Seconds beyond the tolerance: a stall begins at some time between two polls."""
@@ -71,7 +71,8 @@ def _cannot_take_over(o: Observation, name: str) -> bool:
 def _has_stored(o: Observation, name: str) -> bool:
     """Return whether a voter would bring this configuration to any election that it takes part in."""
     theirs = o.others[name].record if name in o.others else Record()
-    return theirs.config.version == o.config.version and theirs.promised <= o.config.term
+    forgetful = o.policy.etcd and theirs.data is Data.NEW
+    return theirs.config.version == o.config.version and theirs.promised <= o.config.term and not forgetful
 
 
 def voters_have_stored(o: Observation) -> bool:
