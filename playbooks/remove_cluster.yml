@@ -48,6 +48,11 @@
 - name: Confirm the removal
   ansible.builtin.import_playbook: private/_confirm.yml
 
+- name: Stop the replicas
+  ansible.builtin.import_playbook: private/_remove_replicas.yml
+  vars:
+    __pgha_removed: "{{ groups['pgha_replica'] | default([]) }}"
+
 - name: Leave the primary as a plain PostgreSQL
   hosts: "{{ [__pgha_plan.primary] | select | list + __pgha_plan.standbys }}"
   any_errors_fatal: true
@@ -81,7 +86,9 @@
         with:
           cluster: "{{ pgha_config.cluster_name }}"
           instance: "{{ __postgresql_instance }}"
-          slots: "{{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '') }}"
+          slots: >-
+            {{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '')
+            + pgha_topology.replicas.values() | map(attribute='slot') }}
       when: inventory_hostname == __pgha_plan.primary
 
 - name: Stop the remaining services

@@ -34,3 +34,6 @@
 
 - name: Record the deploy
   ansible.builtin.import_playbook: private/_record.yml
+
+- name: Set up the replicas
+  ansible.builtin.import_playbook: private/_replicas.yml

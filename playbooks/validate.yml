@@ -5,7 +5,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/validate.yml
 - name: Validate the inventory
-  hosts: "{{ ['localhost'] + ['pgha_database', 'pgha_vote', 'pgha_proxy', 'pgha_backup'] | select('in', groups) }}"
+  hosts: "{{ ['localhost'] + ['pgha_database', 'pgha_vote', 'pgha_proxy', 'pgha_backup', 'pgha_replica'] | select('in', groups) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]

@@ -22,6 +22,27 @@
         tasks_from: observe
       when: ansible_facts['distribution'] is defined
 
+- name: Collect the status of the replicas
+  hosts: "{{ __pgha_replicas }}"
+  gather_facts: false
+  ignore_unreachable: true
+  vars_files: [../vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Ask the replica
+      block:
+        - name: Read the status of the replica
+          pgha.cluster._node:
+            call: replica.calls.observe
+            with:
+              name: "{{ inventory_hostname }}"
+          register: __pgha_replica_status
+          timeout: 20
+      rescue:
+        - name: Report it as down, whatever has failed
+          ansible.builtin.set_fact:
+            __pgha_replica_status: {}
+
 - name: Report the cluster status
   hosts: localhost
   become: false

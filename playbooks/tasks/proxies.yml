@@ -15,6 +15,8 @@
     haproxy_health_port: "{{ pgha_config.health_port }}"
     haproxy_write_port: "{{ pgha_config.proxies.haproxy.write_port }}"
     haproxy_read_port: "{{ pgha_config.proxies.haproxy.read_port }}"
+    haproxy_replicas: "{{ pgha_config.proxies.replicas }}"
+    haproxy_replica_port: "{{ pgha_config.proxies.replica_port }}"
     haproxy_max_lag: "{{ pgha_config.proxies.haproxy.max_lag }}"
     haproxy_sources: "{{ pgha_config.proxy_access.haproxy_sources }}"
     haproxy_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"

@@ -12,6 +12,7 @@ __pgha_stays: "{{ pgha_leaving | default('') in groups['pgha_vote'] | default([]
 __pgha_nodes: "{{ groups['pgha_database'] | reject('eq', pgha_leaving) if __pgha_stays else ['pgha_database', __pgha_without] }}"
 __pgha_proxy_hosts: "{{ __pgha_nodes + groups['pgha_proxy'] | default([]) }}"
 __pgha_backup_hosts: "{{ __pgha_nodes + groups['pgha_backup'] | default([]) }}"
+__pgha_replicas: "{{ groups['pgha_replica'] + [__pgha_without] if groups['pgha_replica'] | default([]) else ['!all'] }}"
 __pgha_hosts: "{{ __pgha_proxy_hosts + groups['pgha_vote'] | default([]) + groups['pgha_backup'] | default([]) }}"
 
 # Set here because an installed collection has no ansible.cfg. Without pipelining, an unprivileged SSH user cannot pass a task's
@@ -66,7 +67,9 @@ postgresql_failover_slots: "{{ pgha_config.capabilities.failover_slots }}"
 postgresql_managed: true
 postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"
 postgresql_move_networks: "{{ pgha_config.move.sources | default([]) }}"
-postgresql_peer_networks: "{{ pgha_config.peer.sources | default([]) }}"
+postgresql_peer_networks: >-
+  {{ pgha_config.peer.sources | default([])
+  + pgha_topology.replicas.values() | map(attribute='addresses') | flatten | pgha.cluster.normalise('client_networks') }}
 postgresql_pooler_user: "{{ 'pgha_proxy' if pgha_config.proxies.pgbouncer else '' }}"
 postgresql_probe_addresses: "{{ pgha_config.proxies.probe_sources }}"
 postgresql_replication_password: "{{ pgha_secrets.replication_password }}"

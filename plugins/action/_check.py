@@ -21,7 +21,7 @@ from ..module_utils.operations.reasons import refuse_operation
 from ..module_utils.stacks.registry import read_cluster
 from ..plugin_utils.controller_checks import refuse_invalid_options
 
-PROVIDED = ("servers", "observed", "found", "hba_bypasses", "hostvars")
+PROVIDED = ("servers", "observed", "replicas", "found", "hba_bypasses", "hostvars")
 
 
 class Run:
@@ -52,6 +52,11 @@ class Run:
         """Return what its entry point ``observe`` has read."""
         nodes = self._nodes()
         return observed_of(nodes, list(nodes), self._config("stack"))
+
+    def replicas(self) -> dict[str, Any]:
+        """Return what each replica has published; empty if it was not reached."""
+        names = self._config("topology")["replicas"] if self._variables["groups"].get("pgha_replica") else ()
+        return {name: self.hostvars().raw_get(name).get("__pgha_replica_status", {}).get("view", {}) for name in names}
 
     def found(self) -> dict[str, Any]:
         """Return each node's state when the playbook began; empty if it was not read."""

@@ -26,7 +26,7 @@ from ..module_utils.common.text import spellings
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.fencing.device import devices_of
 from ..module_utils.fencing.race import fence_delay
-from ..module_utils.inventory import readers, site
+from ..module_utils.inventory import readers, replicas, site
 from ..module_utils.inventory import variables as inventory_variables
 from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
@@ -105,8 +105,9 @@ class Resolver:
 
     def servers(self) -> list[dict[str, Any]]:
         """Return the hosts with their variables as written."""
-        nodes, witnesses, proxies, backup = map(self._group, ("database", "vote", "proxy", "backup"))
-        return servers_of(self._hostvars, nodes, witnesses, self["leaving"], proxies, backup=backup)
+        nodes, witnesses, proxies = map(self._group, ("database", "vote", "proxy"))
+        further = {"backup": self._group("backup"), "replicas": self._group("replica")}
+        return servers_of(self._hostvars, nodes, witnesses, self["leaving"], proxies, **further)
 
     def topology(self) -> dict[str, Any]:
         """Return the nodes, peers, addresses and fence devices."""
@@ -180,6 +181,19 @@ class Resolver:
     def move(self) -> dict[str, Any]:
         """Return the other side of a logical move; empty without one."""
         return self.peer(site.LOGICAL)
+
+    def replica_variables(self) -> dict[str, Any]:
+        """Return the variables that this replica takes from the nodes."""
+        own, node = self._hostvars[self._host], self._first_node()
+        names = replicas.SHARED if self._host in self._group("replica") else ()
+        return {name: node[name] for name in names if name in node and name not in own}
+
+    def replica_settings(self) -> dict[str, Any]:
+        """Return the PostgreSQL settings of this replica."""
+        if self._host not in self._group("replica"):
+            return {}
+        node = _values(self._first_node(), "postgresql_settings")["postgresql_settings"]
+        return replicas.settings_of(_plain(node), self["postgresql_settings"])
 
     def repositories(self) -> dict[str, Mapping[str, Any]]:
         """Return the settings of each backup repository, by its stanza."""
@@ -288,7 +302,7 @@ DERIVED = (
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
     "copy_target", "move", "metrics_sources", "drbd_exposed_on", "corosync_nodes", "safety_constraints",
-    "export_primitives", "fence_delay", "fence_topology", "patroni_layout",
+    "export_primitives", "fence_delay", "fence_topology", "patroni_layout", "replica_variables", "replica_settings",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 
@@ -406,7 +420,8 @@ def _values(variables: Mapping[str, Any], *names: str) -> dict[str, Any]:
 
 def proxies(topology: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return which proxies run where."""
-    values = _values(variables, *proxy_layout.PROXIES, "proxy_vip", "virtual_addresses", "networks", "service")
+    names = ("proxy_vip", "virtual_addresses", "networks", "service", "replica_port")
+    values = _values(variables, *proxy_layout.PROXIES, *names)
     return proxy_layout.layout(topology, values, int(variables.get("postgresql_port") or 5432))
 
 
@@ -415,6 +430,7 @@ def proxy_access(
 ) -> dict[str, list[str]]:
     """Return who may use the proxies, and the rules of ``postgresql_hba`` that they cannot enforce."""
     nodes = [hostvars[name] for name in topology["database"]]
+    nodes += [hostvars[name] for name in layout["replicas"] if "postgresql_hba" in hostvars[name]]
     with filter_errors():
         rules = [access.rules_of(entries(node.get("postgresql_hba"))) for node in nodes]
     # The proxies may admit other networks than the nodes do.

@@ -24,7 +24,7 @@ from ..module_utils.model.inventory import mapping
 from .controller_files import read_text
 
 CORRECT = "correct the inventory and run this again. No host was changed."
-OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
+OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup", "pgha_replica")
 
 
 def refuse_invalid_options(templar: Any, extra_vars: Mapping[str, Any]) -> None:
@@ -71,14 +71,18 @@ class ControllerChecks:
         nodes = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_database", ())]
         names = dict.fromkeys(name for group in OTHER_GROUPS for name in groups.get(group, ()))
         others = [variables["hostvars"].raw_get(name) for name in names]
+        replicas = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_replica", ())]
         per_node = [self._config_values(node) for node in nodes]
         errors: list[PghaError] = []
         with _noting(errors):
             refuse_unknown({name for host in (variables, *nodes, *others) for name in host})
         with _noting(errors):
-            refuse_different(variables, nodes)
+            refuse_different(variables, [*nodes, *replicas])
         with _noting(errors):
             warnings = check_config_files(per_node)
+        for host in replicas:
+            with _noting(errors):
+                check_config_files([self._config_values(host)])
         for host in (*nodes, *others):
             with _noting(errors):
                 self._check_certificate(host)

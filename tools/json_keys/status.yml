@@ -108,6 +108,27 @@ backup:
     archive_lag_seconds:
       description: How long the oldest of them has waited.
       type: int
+replicas:
+  description: The read replicas.
+  type: list
+  elements: dict
+  version_added: 0.5.0
+  contains:
+    name:
+      description: Its name in the inventory.
+      type: str
+    state:
+      description: V(streaming), V(detached) if it serves reads without getting WAL, V(rebuilding) or V(down).
+      type: str
+    lag_bytes:
+      description: The primary's WAL that it has not replayed. Null if unknown.
+      type: int
+    lag_seconds:
+      description: How long ago the primary was where its replay is now. Null if unknown.
+      type: float
+    apply_delay_seconds:
+      description: Its apply delay. Zero without one, and if it is unreachable.
+      type: int
 standby_cluster:
   description:
     - Null unless the cluster follows a source.

@@ -263,17 +263,22 @@ def pgpool(value: Any) -> Any:
     return feature(value, PGPOOL, port=spellings.integer, settings=texts)
 
 
-_UNITS = {"s(ec(ond)?s?)?": 1, "m(in(ute)?s?)?": 60, "h((ou)?rs?)?": 3600, "d(ays?)?": 86400}
+_UNITS = {"s(ec(ond)?s?)?": 1, "m(in(ute)?s?)?": 60, "h((ou)?rs?)?": 3600, "d(ays?)?": 86400, "w(eeks?)?": 604800}
 
 
-def _delay(value: Any) -> Any:
+def delay(value: Any) -> Any:
     """Return a time such as ``3600s``. A bare number has no unit that everyone would agree on, so it stays."""
     text = str(spellings.text(value)).lower()
     if re.fullmatch(r"0+|false|off|none|", text):
         return "0s"
-    found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?([a-z]+)", text)
-    unit = found and next((size for name, size in _UNITS.items() if re.fullmatch(name, found[2])), None)
-    return f"{round(float(found[1]) * unit)}s" if found and unit else text
+    part, seconds = r"([0-9]{1,9}(?:\.[0-9]+)?) ?([a-z]+) ?", 0.0
+    if not re.fullmatch(f"(?:{part})+", text):
+        return text
+    for number, word in re.findall(part, text):
+        if not (unit := next((size for name, size in _UNITS.items() if re.fullmatch(name, word)), 0)):
+            return text
+        seconds += float(number) * unit
+    return f"{round(seconds)}s"
 
 
 def _hosts(value: Any) -> list[Any]:
@@ -302,5 +307,5 @@ def peer(value: Any) -> Any:
         port=spellings.integer,
         networks=network_list,
         pgbackrest=pgbackrest_options,
-        apply_delay=_delay,
+        apply_delay=delay,
     )

@@ -509,6 +509,13 @@ _PROXIES = {
             "max_lag": Key("str", "A standby that lags more gets no reads.", default=readers.HAPROXY["max_lag"]),
         },
     ),
+    "replica_port": Variable(
+        "int",
+        "The port on which HAProxy leads to the [read replicas](../guides/replicas.md) without an apply delay, if "
+        "there are any.",
+        spellings.integer,
+        default=5002,
+    ),
     "pgbouncer": Variable(
         "dict",
         "Installs [PgBouncer](../guides/proxies.md#pgbouncer) for `pgha_databases`. `true` selects the defaults.",
@@ -641,6 +648,13 @@ _HOST = {
         default=1,
         stacks=("pacemaker", "vote"),
     ),
+    "apply_delay": Variable(
+        "str",
+        "For how long a [read replica](../guides/replicas.md) holds commits back, such as `30min` or `1h 30min`.",
+        readers.delay,
+        default="0s",
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
+    ),
     "zone": Variable(
         "str",
         "The zone, room or rack of a node or the witness; it needs `pgha_etcd`. A commit then waits for a standby in "
@@ -679,6 +693,7 @@ _RUN = {
             "rebuild_standby",
             "add_standby",
             "remove_standby",
+            "remove_replica",
             "promote_cluster",
             "drill",
             "verify_backup",

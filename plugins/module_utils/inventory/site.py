@@ -131,6 +131,12 @@ def _copy(where: str, given: Any, inventory: Inventory, stack: Stack) -> Iterato
             yield Problem(where, f"needs one valid target: {error.message}")
 
 
+def delay_problems(where: str, delay: str) -> Iterator[Problem]:
+    """Check the canonical form of an apply delay."""
+    if not re.fullmatch("[0-9]+s", delay) or int(delay[:-1]) > MAX_DELAY_SECONDS:
+        yield Problem(where, f"{delay!r} is not a time with its unit, such as 30min, up to 24d")
+
+
 def site_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     """Check both variables, and ``pgha_copy_of``."""
     if (source := inventory.values["copy_of"]) != {}:
@@ -157,9 +163,7 @@ def site_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
         if missing := [key for key in REQUIRED[kind] if known.get(key) in (None, "", [], {})]:
             yield Problem(where, f"lacks {' and '.join(missing)}")
             continue
-        delay = given.get("apply_delay", "0s")
-        if not re.fullmatch("[0-9]+s", delay) or int(delay[:-1]) > MAX_DELAY_SECONDS:
-            yield Problem(f"{where}.apply_delay", f"{delay!r} is not a time with its unit, such as 30min, up to 24d")
+        yield from delay_problems(f"{where}.apply_delay", given.get("apply_delay", "0s"))
         yield from _repository(where, given, inventory) if kind == REPOSITORY else _hosts(where, given, inventory)
         yield from _cluster(where, given, inventory, stack) if kind == CLUSTER else ()
         yield from _logical(where, given, inventory) if logical else ()

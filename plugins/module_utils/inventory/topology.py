@@ -16,9 +16,10 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.text.spellings import structured
 from ..model.inventory import WITNESS_NETWORKS, witness_network
+from ..model.replica import replica_slot
 from ..model.replication import slot_name
 from ..patroni import settings as patroni
-from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
+from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, OWNED_BY_REPLICA
 from ..stacks.manager_report import corosync_node_ids
 from ..stacks.registry import collect
 from .backup.rules import OWNED_SETTINGS
@@ -33,10 +34,10 @@ MAX_LINKS = 8
 
 VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replication"}
 
-PRIORITY, ZONE = "pgha_failover_priority", "pgha_zone"
+PRIORITY, ZONE, DELAY = "pgha_failover_priority", "pgha_zone", "pgha_apply_delay"
 # The role variables and PostgreSQL settings that validation checks.
 ROLE_VARIABLES = (*timeout_rules.VARIABLES, "corosync_settings")
-SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT, *OWNED_SETTINGS}
+SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT, *OWNED_SETTINGS, *OWNED_BY_REPLICA}
 
 
 def _validated_settings(settings: Any) -> dict[str, Any]:
@@ -54,10 +55,11 @@ def servers_of(
     proxy: Sequence[str] = (),
     *,
     backup: Sequence[str] = (),
+    replicas: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     """Collect each host's variables unchanged, because validation has to quote what the operator wrote.
 
-    :param leaving: a node that is being removed. It is omitted.
+    :param leaving: a node or a replica that is being removed. It is omitted.
     :param proxy: the group ``pgha_proxy``. A node or witness in it keeps its role.
     :param backup: the group ``pgha_backup``, likewise.
     """
@@ -67,6 +69,7 @@ def servers_of(
         "vote": vote,
         "proxy": [name for name in proxy if name not in database and name not in vote],
         "backup": [name for name in backup if name not in (*database, *vote, *proxy)],
+        "replica": [name for name in replicas if name != leaving],
     }
     for role, names in roles.items():
         for name in names:
@@ -83,6 +86,7 @@ def servers_of(
                     "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
                     **({"failover_priority": variables[PRIORITY]} if PRIORITY in variables else {}),
                     **({"zone": variables[ZONE]} if ZONE in variables else {}),
+                    **({"apply_delay": variables[DELAY]} if DELAY in variables else {}),
                     **({"proxy": True} if name in proxy else {}),
                     **({"backup": True} if name in backup else {}),
                 }
@@ -197,6 +201,19 @@ def _disks(database: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
     ]
 
 
+def _replica(replica: Mapping[str, Any], database: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return a replica's addresses and slot, and as ``sources`` the address at which it reaches each node."""
+    own = replica["addresses"]
+    shared = [network for network in LINK_ORDER if network in own]
+    return {
+        "address": _first(own, ("public",), replica["name"]),
+        "addresses": list(own.values()),
+        "sources": [_first(node["addresses"], shared, node["name"]) for node in database],
+        "slot": replica_slot(replica["name"]),
+        "delayed": replica.get("apply_delay", "0s") != "0s",
+    }
+
+
 def topology(
     servers: Sequence[Mapping[str, Any]],
     networks: Mapping[str, str],
@@ -212,6 +229,7 @@ def topology(
     """
     database = [server for server in servers if server["role"] == "database"]
     vote = [server for server in servers if server["role"] == "vote"]
+    replicas = [server for server in servers if server["role"] == "replica"]
     links = _links(database, networks)
     return {
         "database": [server["name"] for server in database],
@@ -235,8 +253,10 @@ def topology(
         "primary_address": virtual_addresses.get("replication") or virtual_addresses.get("write"),
         "proxies": [server["name"] for server in servers if server.get("proxy")],
         "backup": next((server["name"] for server in servers if server.get("backup")), None),
-        "addresses": {server["name"]: list(server["addresses"].values()) for server in servers},
-        "certificate_names": _certificate_names(database, virtual_addresses),
+        # Without the replicas, which no operation waits for.
+        "addresses": {one["name"]: list(one["addresses"].values()) for one in servers if one not in replicas},
+        "replicas": {replica["name"]: _replica(replica, database) for replica in replicas},
+        "certificate_names": _certificate_names(database, virtual_addresses) | _certificate_names(replicas, {}),
         "fence_devices": _fence_devices(database),
     }
 

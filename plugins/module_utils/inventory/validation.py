@@ -32,6 +32,7 @@ from .postgresql.application_rules import application_problems
 from .postgresql.parsing import NO_RATE, clone_rate
 from .proxy.rules import proxy_problems, proxy_warnings
 from .readers import as_in_inventory
+from .replicas import replica_problems
 from .schema import VARIABLES
 from .service import service
 from .site import site_problems
@@ -94,7 +95,8 @@ def _duplicates(servers: Sequence[Mapping[str, Any]], virtual: Any, proxy_vip: A
 
 def _names(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
     names = [str(server.get("name")) for server in servers]
-    for name in sorted({name for name in names if names.count(name) > 1}):
+    voters = [str(server.get("name")) for server in servers if server.get("role") != "replica"]
+    for name in sorted({name for name in voters if voters.count(name) > 1}):
         yield Problem(name, "is in pgha_database and in pgha_vote; a node cannot be its own witness")
     for first, second in itertools.combinations(sorted(set(names)), 2):
         if slot_name(first) == slot_name(second):
@@ -149,6 +151,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     yield from etcd_problems(inventory, stack)
     yield from zone_problems(inventory, stack)
     yield from site_problems(inventory, stack)
+    yield from replica_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
         yield Problem("pgha_clone_max_rate", f"{values['clone_max_rate']!r} {NO_RATE}")
@@ -241,4 +244,5 @@ def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> 
         f"cluster {values['cluster_name']}: {nodes}; {data}; initial primary: {primary}",
         "VIPs: " + (", ".join(f"{kind} {vips[kind]}" for kind in rules.vips if kind in vips) or "none"),
         f"fencing: {fenced or 'none'}; witness: {rules.describe_witness(inventory)}",
+        *([f"replicas: {', '.join(str(one['name']) for one in inventory.replicas)}"] if inventory.replicas else []),
     ]

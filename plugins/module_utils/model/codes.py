@@ -142,6 +142,9 @@ class Code(enum.Enum):
     SITES_DIVERGED = (Topic.SITE, _PROBLEM, "Each site may have commits that the other lacks.")
     TEST_COPY_HELD = (Topic.SITE, _PROBLEM, "A node of a standby cluster is the test copy of a drill.")
     PROMOTION_INCOMPLETE = (Topic.SITE, _PROBLEM, "promote_cluster.yml runs, was interrupted, or has missed a node.")
+    REPLICA_DOWN = (Topic.REPLICATION, _WARNING, "A read replica is unreachable, stopped or being rebuilt.")
+    REPLICA_NOT_STREAMING = (Topic.REPLICATION, _WARNING, "A read replica gets no WAL from the primary.")
+    REPLICA_LAGGING = (Topic.REPLICATION, _WARNING, "A read replica is over five minutes behind, beyond its delay.")
     HBA_BYPASSED = (Topic.ACCESS, _PROBLEM, "The clients of a proxy can bypass a rule of postgresql_hba.")
     HBA_BYPASS_ACCEPTED = (Topic.ACCESS, _WARNING, "The same, with pgha_accept_hba_bypass.")
 

@@ -57,6 +57,11 @@ class Inventory:
         return [host for host in self.hosts if host.get("role") == "vote"]
 
     @property
+    def replicas(self) -> list[Host]:
+        """The hosts of the group ``pgha_replica``."""
+        return [host for host in self.hosts if host.get("role") == "replica"]
+
+    @property
     def proxies(self) -> list[Host]:
         """The hosts of the group ``pgha_proxy``, which may also be nodes or the witness."""
         return [host for host in self.hosts if host.get("proxy")]

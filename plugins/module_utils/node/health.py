@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
+from typing import NoReturn
 
 from ..runtime.loop import Loop
 from ..runtime.sd_notify import keep_alive
@@ -124,10 +125,13 @@ class HealthServer:
         words = request.partition(b"\n")[0].decode("ascii", "replace").split()
         if len(words) != 3 or not words[2].startswith("HTTP/1."):
             return encode(refusal(HTTPStatus.BAD_REQUEST), with_body=True)
+        return self._route(words[0], words[1], address)
+
+    def _route(self, method: str, target: str, address: str) -> bytes:
         if (state := snapshot.read(self._clock(), self._path)) is not self._state:
             self._state = state
             self._response.cache_clear()
-        return self._response(words[0], words[1], self._is_monitor(address))
+        return self._response(method, target, self._is_monitor(address))
 
     def _render(self, method: str, target: str, is_monitor: bool) -> bytes:
         response = respond(method, target, self._state, with_metrics=is_monitor)
@@ -154,7 +158,7 @@ class HealthServer:
             self._drop(late)
 
 
-def _listen_when_free(port: int) -> socket.socket:
+def listen_when_free(port: int) -> socket.socket:
     """Another program may have had the port before this release was deployed, which must not fail that deploy."""
     logged = False
     while True:
@@ -170,14 +174,18 @@ def _listen_when_free(port: int) -> socket.socket:
         time.sleep(BIND_SECONDS)
 
 
-def main(_arguments: Sequence[str]) -> int:
-    """Run until killed."""
-    logging.basicConfig(format="%(message)s")
-    config = load()
-    listener = _listen_when_free(config.health_port)
-    server = HealthServer(listener, [*LOOPBACK, *config.allowed], monitors=[*LOOPBACK, *config.monitors])
+def serve(server: HealthServer) -> NoReturn:
+    """Answer requests, and reset the watchdog."""
     while True:
         keep_alive()
         until = time.monotonic() + IDLE_SECONDS
         while time.monotonic() < until:
             server.step()
+
+
+def main(_arguments: Sequence[str]) -> int:
+    """Run until killed."""
+    logging.basicConfig(format="%(message)s")
+    config = load()
+    listener = listen_when_free(config.health_port)
+    serve(HealthServer(listener, [*LOOPBACK, *config.allowed], monitors=[*LOOPBACK, *config.monitors]))

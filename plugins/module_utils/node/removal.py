@@ -263,6 +263,12 @@ class Removal:
         self._delete([Path(f"/var/lib/pgha-deploy-{self.cluster}.json")])
         self.delete_secrets(duties)
 
+    def remove_replica(self, units: Sequence[str], instance: Instance, settings: Path) -> None:
+        """Stop a read replica. Its settings go last, so that an interrupted run is completed."""
+        self._disable(units)
+        self.delete_secrets(Duties(node=True, config=instance.config_directory, password_file=instance.password_file))
+        self._delete([Path("/etc/apt/apt.conf.d/52pgha"), settings])
+
     def clear_host(self, vips: Sequence[str], duties: Duties) -> None:
         """Stop the rest. A witness or a repository host keeps what it runs for other clusters."""
         for unit in (f"pgha-backup-{self.cluster}", f"pgha-backup-{self.cluster}{SECOND}"):

@@ -13,11 +13,12 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.text import status_query
 from ..model.findings import actions, problems, warnings
+from ..model.replica import ReplicaView
 from ..stacks.registry import collect, config_of, read_cluster
 from ..status.harm import harm
 from ..status.html import as_html
 from ..status.json_report import as_json
-from ..status.report import Health, Status, assess
+from ..status.report import Health, Status, assess, with_replicas
 from ..status.text import lines
 
 
@@ -33,6 +34,7 @@ def report(
     observed: list[dict[str, Any]],
     expected: dict[str, Any],
     *,
+    replicas: dict[str, Any] | None = None,
     found: dict[str, Any] | None = None,
     hba_bypasses: Sequence[str] = (),
     accept_hba_bypass: bool = False,
@@ -48,7 +50,11 @@ def report(
     :param query: a JMESPath expression, whose result is the ``answer``.
     """
     config = config_of({**expected, "hba_bypasses": hba_bypasses, "accept_hba_bypass": accept_hba_bypass})
-    status = assess(read_cluster(observed, config))
+    views = [
+        ReplicaView.of(view) if view else ReplicaView(name, problem="it is unreachable over SSH")
+        for name, view in (replicas or {}).items()
+    ]
+    status = with_replicas(assess(read_cluster(observed, config)), views)
     document = as_json(status)
     if path:
         Path(path).expanduser().write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")

@@ -79,7 +79,7 @@ def _inherit(config: SiteConfig, source: compatibility.Traits, text: str) -> com
         ) from error
 
 
-def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bool) -> tuple[list[str], bool]:
+def compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bool) -> tuple[list[str], bool]:
     """Return the warnings about a server's data, and whether all of its databases were read."""
     source = traits.of_data(login)
     if copied:
@@ -106,7 +106,8 @@ def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bo
     return list(compatibility.warnings(source, own)), not source.unread
 
 
-def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str:
+def from_server(config: SiteConfig, host: str, force: bool, clone: bool, replace_foreign: bool = False) -> str:
+    """Keep, rewind or clone the stopped data, as its owner; return what was done."""
     peer = config.peer
     os.environ["PGPASSFILE"] = peer.passfile
     given = {name: option.get("default") for name, option in standby.ARGUMENTS.items()} | peer.login(host)
@@ -122,6 +123,7 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
         "rewind": bool(peer.catalog_user),
         "force": force,
         "clone": clone,
+        "replace_foreign": replace_foreign,
     }
     done = standby.work(given, check_mode=False, log=lambda _line: None)
     kept = done.get("diverged_wal") or done.get("moved_aside")
@@ -129,7 +131,7 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
     return f"{line}; what it had is kept in {kept}" if kept else line
 
 
-def _shut_down_cleanly(config: SiteConfig, server: Standby) -> None:
+def shut_down_cleanly(config: SiteConfig, server: Standby) -> None:
     """pg_rewind does not take a standby that has lost its power, and only a start as a standby repairs that."""
     control = pgdata.control(config.data, config.instance.binaries)
     usable = not (config.data / "backup_label").exists() and not pgdata.half_rewound(config.data)
@@ -153,7 +155,7 @@ def _wait_until_it_follows(config: SiteConfig, server: Standby) -> None:
         local = server.local()
         if local and (local.streaming or config.peer.kind == REPOSITORY or config.apply_delay_seconds):
             return True
-        now = str(local.replayed) if local else _replaying(config.data) or seen
+        now = str(local.replayed) if local else replaying(config.data) or seen
         if now != seen:
             seen, since = now, time.monotonic()
         if time.monotonic() - since > STALLED_SECONDS:
@@ -167,7 +169,7 @@ def _wait_until_it_follows(config: SiteConfig, server: Standby) -> None:
     wait_until(follows, time.monotonic() + 7 * LONG_SECONDS, "this node follows the source", 0.5)
 
 
-def _replaying(data: Path) -> str:
+def replaying(data: Path) -> str:
     """Return the title of the startup process, which shows its progress before connections are accepted."""
     processes = Processes(data)
     return next((title for title in map(processes.title, processes.all()) if "startup recovering" in title), "")
@@ -185,7 +187,7 @@ def _end_drill(config: SiteConfig, host: str, *, force: bool) -> tuple[str, bool
     return done, False
 
 
-def _must_move_aside(config: SiteConfig, state: SiteState, host: str, *, accept_loss: bool) -> bool:
+def must_move_aside(config: SiteConfig, state: SiteState, host: str, *, accept_loss: bool) -> bool:
     """Return whether a rewind could undo commits that exist nowhere else (S4), or would mix two histories."""
     if state.superseded and not accept_loss:
         return pgdata.backup(config.data) is None
@@ -221,7 +223,7 @@ def copy(
     if peer.kind != REPOSITORY:
         host = source_of(config).host
         if fresh:
-            warnings, complete = as_owner(_compare, config, peer.login(host), accept_collations, False)
+            warnings, complete = as_owner(compare, config, peer.login(host), accept_collations, False)
     drilled, aside = config.state().phase is Phase.DRILL, False
     undone, force = _end_drill(config, host, force=force) if drilled else ("", force)
     with config.locked() as before:
@@ -231,13 +233,13 @@ def copy(
         if pgdata.in_use(config.data):
             raise PghaError(f"Another PostgreSQL runs in {config.data}.", next_step=f"stop it; {NOT_COPIED}")
         if host and not (force or fresh or drilled):
-            force = aside = _must_move_aside(config, before, host, accept_loss=accept_loss)
+            force = aside = must_move_aside(config, before, host, accept_loss=accept_loss)
         config.store(state := SiteState(Phase.COPYING, before.term, superseded=aside, unchecked=not complete))
         server.configure(state, "")
     try:
         if peer.kind == CLUSTER and not force:
-            _shut_down_cleanly(config, server)
-        done = as_owner(_from_server, config, host, force, clone) if host else ""
+            shut_down_cleanly(config, server)
+        done = as_owner(from_server, config, host, force, clone) if host else ""
         if not host and (force or not drilled):
             done = as_owner(Repository(config).copy_backup)
     except standby.CloneNotAllowedError:
@@ -265,7 +267,7 @@ def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool, 
     if new:
         _wait_until_it_follows(config, server)
     if config.state().unchecked:
-        warnings = as_owner(_compare, config, config.instance.login(), accept_collations, True)[0]
+        warnings = as_owner(compare, config, config.instance.login(), accept_collations, True)[0]
         if config.peer.kind == REPOSITORY:
             warnings.append("The source's settings were not compared with pgha_postgresql_settings. Do that yourself.")
         with config.locked() as state:

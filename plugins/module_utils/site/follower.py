@@ -175,11 +175,14 @@ class Follower:
             self._rewind(found, local)
         return DIVERGED if found else ""
 
+    def _is_held_back(self, local: Local) -> bool:
+        return bool(self._config.apply_delay_seconds) and local.waits_for in HOLDS_BACK
+
     def _receive(self, state: SiteState, primary: Answer, local: Local) -> None:
         """Stream in PostgreSQL's place while the apply delay keeps it from connecting."""
         config, standby = self._config, self._standby
-        idle = local.waits_for in HOLDS_BACK and not local.streaming and not standby.receiver.runs()
-        if config.apply_delay_seconds and idle and self._schedule.due("start"):
+        idle = self._is_held_back(local) and not local.streaming and not standby.receiver.runs()
+        if idle and self._schedule.due("start"):
             self._compare(state, primary, local)
             if self._divergence is None:
                 standby.receiver.start(standby.stream_login(primary.host), config.slot if primary.bounded else "")

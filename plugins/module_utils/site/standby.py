@@ -183,11 +183,15 @@ class Standby:
         config = self._config
         return limits.lacking(replace(config.instance, config_file=str(self.conf)), self._run)
 
+    def _overruled(self) -> list[str]:
+        """Return the settings that the copy must not have in postgresql.auto.conf."""
+        return ["restore_command", "recovery_min_apply_delay"]
+
     def prepare(self) -> None:
         """Make the stopped data directory a standby's (S2) that can replay its WAL."""
-        data = self._config.data
+        data, overruled = self._config.data, self._overruled()
         with acting_as(self._config.instance.owner):
-            prepare_standby(data, "restore_command", "recovery_min_apply_delay")
+            prepare_standby(data, *overruled)
         # As if by ALTER SYSTEM, so that the promoted cluster has the limits of its source.
         lacking = self.lacking_limits()
         with acting_as(self._config.instance.owner):

@@ -68,6 +68,10 @@ def as_json(status: Status) -> dict[str, object]:
         "disks": disk_lines(cluster),
         "fencing": {node.name: _fence_check(check_of(cluster, node.name)) for node in cluster.nodes},
         "servers": [_node(cluster, node) for node in cluster.nodes],
+        "replicas": [
+            {key: getattr(replica, key) for key in ("name", "state", "lag_bytes", "lag_seconds", "apply_delay_seconds")}
+            for replica in status.replicas
+        ],
         "backup": backups.as_json(cluster),
         "standby_cluster": site.as_json(cluster),
         "failures": list(cluster.manager.failures),

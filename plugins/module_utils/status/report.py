@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding, actions, problems
+from ..model.replica import ReplicaView
 from . import backups, fencing, manager, nodes, replication, settings, site, vips, vitals
 from . import primary as primaries
 from .cause import cause_of
@@ -49,6 +50,13 @@ class Status:
     redundant: bool
     findings: tuple[Finding, ...]
     cause: Finding | None = None
+    replicas: tuple[ReplicaView, ...] = ()
+
+
+def with_replicas(status: Status, replicas: Sequence[ReplicaView]) -> Status:
+    """Add the read replicas. The verdict is already made, so none can change it."""
+    findings = (finding for replica in replicas for finding in replica.findings())
+    return replace(status, replicas=tuple(replicas), findings=(*status.findings, *findings))
 
 
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:

@@ -12,6 +12,7 @@ from ..common.verdict import Value
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from ..model.findings import actions, problems, warnings
+from ..model.replica import ReplicaView
 from ..model.replication import Replica
 from . import backups, site
 from .fencing import check_of
@@ -19,6 +20,7 @@ from .report import Health, Status
 from .vips import vips_of
 
 COLUMNS = ("node", "membership", "role", "timeline", "LSN", "lag", "sync state", "fencing")
+REPLICA_COLUMNS = ("replica", "state", "source", "lag", "apply delay")
 SUMMARIES = {
     Health.OK: "healthy",
     Health.DEGRADED: "accepting writes, but see the problems below",
@@ -66,6 +68,17 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
         "-" if replica.lag_bytes is None else f"{rounded_size(behind)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
         "lease" if cluster.capabilities.lease else "verified" if fencing is Value.SAFE else fencing.value,
+    )
+
+
+def replica_row(replica: ReplicaView) -> tuple[str, ...]:
+    """Return the cells of a read replica, in the order of :data:`REPLICA_COLUMNS`."""
+    return (
+        replica.name,
+        replica.state,
+        replica.upstream if replica.streaming else "-",
+        "-" if replica.lag_bytes is None else f"{rounded_size(replica.lag_bytes)}, {replica.lag_seconds or 0:.1f} s",
+        f"{replica.apply_delay_seconds} s" if replica.apply_delay_seconds else "-",
     )
 
 
@@ -135,6 +148,8 @@ def lines(status: Status) -> list[str]:
     cluster = status.cluster
     cause = [f"Cause: {status.cause.message}", f"Next: {status.cause.action}"] if status.cause else []
     out = [headline(status), *cause, "", *table([COLUMNS, *(row(cluster, node) for node in cluster.nodes)]), ""]
+    if status.replicas:
+        out += [*table([REPLICA_COLUMNS, *map(replica_row, status.replicas)]), ""]
     out += details(cluster)
     out += _section("Problems", problems(status.findings))
     out += _section("What to do", actions(status.findings))

@@ -6,6 +6,8 @@ haproxy_postgresql_port: 5432
 haproxy_health_port: 8008
 haproxy_write_port: 5000
 haproxy_read_port: 5001
+haproxy_replicas: {}
+haproxy_replica_port: 5002
 haproxy_max_lag: 16MB
 haproxy_sources: []
 haproxy_failure_tolerance_seconds: 5

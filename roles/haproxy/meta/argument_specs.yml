@@ -31,6 +31,14 @@ argument_specs:
         type: int
         default: 5001
         description: Leads to the standbys in turn, or to the primary if there is none.
+      haproxy_replicas:
+        type: dict
+        default: {}
+        description: The address of each read replica behind the shared endpoint, by its name.
+      haproxy_replica_port:
+        type: int
+        default: 5002
+        description: Leads to the replica with the fewest sessions. It is open only if there are replicas.
       haproxy_max_lag:
         type: str
         default: 16MB

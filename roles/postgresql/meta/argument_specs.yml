@@ -197,6 +197,7 @@ argument_specs:
         description: >-
           For the entry point C(sizing). C(policy) and C(memory) are as C(pgha_sizing) and C(pgha_memory), C(new) is true before initdb,
           C(storage) names a block device that holds the data, and C(adopted) the node whose existing server the cluster starts from.
+          C(hosts) are those to size from, if not all of the play.
       postgresql_tls_renew_days:
         type: int
         default: 1825

@@ -21,7 +21,7 @@
         validate: "{{ __postgresql_try_settings if not ansible_check_mode else '' }}"
   vars:
     __postgresql_inherited: >-
-      {{ ([postgresql_sizing.adopted] if postgresql_sizing.adopted | default('') else ansible_play_hosts)
+      {{ ([postgresql_sizing.adopted] if postgresql_sizing.adopted | default('') else postgresql_sizing.hosts | default(ansible_play_hosts))
       | map('extract', hostvars, ['__postgresql_capacity', 'inherited']) | select | list }}
   notify: Reload PostgreSQL
   when: __postgresql_inherited | length > 0

@@ -8,7 +8,7 @@
   pgha.cluster._check:
     call: postgres.config.sizing.decide
     with:
-      nodes: "{{ ansible_play_hosts | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) }}"
+      nodes: "{{ postgresql_sizing.hosts | default(ansible_play_hosts) | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) }}"
       policy: "{{ postgresql_sizing.policy | default('new') }}"
       new: "{{ postgresql_sizing.new | default(false) }}"
       memory: "{{ postgresql_sizing.memory | default('') }}"

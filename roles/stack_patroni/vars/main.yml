@@ -4,7 +4,8 @@ __stack_patroni_layout: "{{ pgha_config.patroni_layout }}"
 __stack_patroni_zookeeper: "{{ {} if pgha_config.etcd else __stack_patroni_layout.zookeeper }}"
 __stack_patroni_settings: >-
   {{ pgha_config.patroni | pgha.cluster.patroni_settings(pgha_topology, mode=pgha_config.replication_mode,
-  tolerance=pgha_timeouts.tolerance, rejoin=pgha_config.rejoin, postgresql=__postgresql_wanted, slots=pgha_config.peer.slots | default([])) }}
+  tolerance=pgha_timeouts.tolerance, rejoin=pgha_config.rejoin, postgresql=__postgresql_wanted,
+  slots=pgha_config.peer.slots | default([]) + pgha_topology.replicas.values() | map(attribute='slot') | list) }}
 __stack_patroni_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
 __stack_patroni_addresses: "{{ __stack_patroni_layout.nodes.values() | list }}"
 

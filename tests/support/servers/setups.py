@@ -120,6 +120,12 @@ pgha_backup:
     backup1: {ansible_host: {prefix}.0.31}
 """
 _PROXY_HOSTS = guides.example("guides/proxies.md", "p1:", {"192.0.2.": "{prefix}.0."})
+_REPLICAS = guides.example("guides/replicas.md", "r1:", {"192.0.2.": "{prefix}.0."})
+_HAPROXY_ON_WITNESS = """
+all: {vars: {pgha_haproxy: true}}
+pgha_proxy: {hosts: {vote1: }}
+pgha_replica: {vars: {ansible_become: true}}
+"""
 
 # The observers must reach a node over any remaining network.
 _OBSERVED = {"pgha_client_networks": list(SUBNETS.values()), "pgha_memory": "1GB"}
@@ -274,6 +280,8 @@ _OTHERS = {
     "power_cuts": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "guides": Setup(Example("vote", release="trixie", additions=(BACKUPS, _PROXY_HOSTS))),
     "three": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,))),
+    "replicas": Setup(Example("cloud", additions=(_REPLICAS, _HAPROXY_ON_WITNESS), variables={"pgha_firewall": True})),
+    "replicas_patroni": Setup(Example("patroni", additions=(_REPLICAS, _HAPROXY_ON_WITNESS))),
 }
 
 

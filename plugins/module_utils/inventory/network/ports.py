@@ -69,6 +69,8 @@ def ports(config: Any, variables: Mapping[str, Any]) -> Iterator[Port]:
         for proxy in config["proxies"]["ports"]:
             if proxy["host"] == address:
                 yield Port(name, proxy["name"].split()[0], proxy["port"], address=address)
+        if config["proxies"]["haproxy"] and config["proxies"]["replicas"]:
+            yield Port(name, "haproxy", config["proxies"]["replica_port"], address=address)
 
 
 def _rule(name: str, ports: Sequence[int], sources: Sequence[str]) -> dict[str, Any]:

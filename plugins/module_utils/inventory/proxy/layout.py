@@ -61,12 +61,16 @@ def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) ->
     hosts = (topology["proxies"] or topology["database"]) if proxies else []
     addresses = [address for name in hosts for address in topology["addresses"][name]] + ([vip] if vip else [])
     nodes = [address for name in topology["database"] for address in topology["addresses"][name]]
-    write = values["virtual_addresses"].get("write")
+    write, replicas = values["virtual_addresses"].get("write"), topology.get("replicas", {})
     vip_ports = [] if values["service"] else list(_vips(values["virtual_addresses"], port))
     return {
         **{name: proxies.get(name, {}) for name in PROXIES},
         "hosts": {name: public[name] for name in hosts},
         "nodes": {name: public[name] for name in topology["database"]},
+        # Those behind the shared endpoint, and the others.
+        "replicas": {name: one["address"] for name, one in replicas.items() if not one["delayed"]},
+        "delayed": {name: one["address"] for name, one in replicas.items() if one["delayed"]},
+        "replica_port": values.get("replica_port"),
         "port": port,
         "ports": list(_ports(proxies, {name: public[name] for name in hosts}, vip)),
         "vip_ports": vip_ports,
@@ -122,6 +126,12 @@ def _endpoints(found: Mapping[str, Any], vips: Mapping[str, str]) -> Iterator[tu
         yield "reads, VIP", [vips["read"]], found["port"], ""
     elif not found["haproxy"]:
         yield "reads, direct", nodes, found["port"], "prefer-standby"
+    if found["replicas"] and found["haproxy"]:
+        yield "replicas, HAProxy", found["endpoints"], found["replica_port"], ""
+    elif found["replicas"]:
+        yield "replicas, direct", list(found["replicas"].values()), found["port"], ""
+    for name, address in found["delayed"].items():
+        yield f"the delayed replica {name}", [address], found["port"], ""
 
 
 def _forms(purpose: str, place: str, user: str, ca_file: str, attributes: str) -> list[str]:

@@ -118,3 +118,8 @@ OWNED_BY_AGENT: dict[str, tuple[Accepts, str]] = {
     "unix_socket_permissions": (_admits_others, "pgha-agent connects as its own OS user; leave it at 0777"),
 }
 """The same for the stacks with pgha-agent."""
+OWNED_BY_REPLICA: dict[str, tuple[Accepts, str]] = {
+    "recovery_min_apply_delay": (_UNSET, "set pgha_apply_delay on the replica"),
+    "recovery_end_command": (_UNSET, "it is what keeps a replica from being promoted; remove it"),
+}
+"""The same for a read replica."""
