@@ -175,12 +175,16 @@ molecule-%: venv programs ## One Molecule scenario, such as molecule-pacemaker (
 	PGHA_RELEASE=$(RELEASE) molecule test -s $*
 
 .PHONY: soak
-soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|cloud|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
+soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|cloud|three|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
 	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(NODES),--nodes $(NODES)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
 
 .PHONY: bench-busy
 bench-busy: venv programs ## Measure outage and time to redundancy under the application's load on every stack and Patroni; resumes (STACK= or STACKS="vote patroni"; RELEASE=)
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy $(or $(STACKS),$(if $(filter-out file,$(origin STACK)),$(STACK) patroni))
+
+.PHONY: bench-three
+bench-three: venv programs ## Measure outages and commits per second on three nodes, beside Patroni 4 with quorum commit
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.three
 
 .PHONY: bench-move
 bench-move: venv programs ## Measure the write outage of a logical move by database size, beside a switchover

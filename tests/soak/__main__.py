@@ -15,23 +15,27 @@ from dataclasses import replace
 from ..support.clients.application import application_on, must_deploy_and_start
 from ..support.servers.examples import THIRD_NODE, Example
 from ..support.servers.provision import on_a_lab
-from .events import EVENTS, SICKNESSES, sequence
+from .events import EVENTS, SICKNESSES, WITNESS, sequence
 
-STACKS = ("pacemaker", "keepalived", "vote", "patroni", "cloud")
+STACKS = ("pacemaker", "keepalived", "vote", "patroni", "cloud", "three")
 
 
 def soak(stack: str, release: str, nodes: int, minutes: float, seed: int) -> int:
     """Deploy, start events for this many minutes, and check the data; return the number of events."""
-    example = Example(stack, f"s{stack}", f"10.{160 + STACKS.index(stack)}", release, disks=("/var",))
+    example = Example(
+        stack, f"s{stack}", f"10.{167 if stack == 'three' else 160 + STACKS.index(stack)}", release, disks=("/var",)
+    )
     if nodes == 3:
-        example = replace(example, lab="sthree", prefix="10.169", additions=(THIRD_NODE,))
+        example = replace(example, lab="spacemaker3", prefix="10.169", additions=(THIRD_NODE,))
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         print(f"Deploying. The inventory and the logs are in {cluster.work}", flush=True)
         must_deploy_and_start(application)
         print(application.faults.table()[0], flush=True)
         end, events = time.monotonic() + minutes * 60, sequence(seed, sick=stack != "patroni")
         while time.monotonic() < end:
-            {**EVENTS, **SICKNESSES}[next(events)](application)
+            if (name := next(events)) == WITNESS and stack == "three":
+                continue
+            {**EVENTS, **SICKNESSES}[name](application)
             print(application.faults.table()[-1], flush=True)
         application.must_be_intact()
     return len(application.faults.measured)

@@ -11,6 +11,7 @@ from ..support.clients.application import Application
 from ..support.failures import faults, sickness
 from ..support.operations import steps
 
+WITNESS = "power cut of the witness"
 STALL_SECONDS = 2
 """With the delays of a busy machine on top, still within the default failure tolerance."""
 
@@ -34,7 +35,7 @@ def crash_standby(application: Application) -> None:
 
 def lose_witness(application: Application) -> None:
     """Cut the witness's power, which must not move the primary."""
-    with application.step("power cut of the witness") as run, faults.power_cut(run.cluster.lab["vote1"]):
+    with application.step(WITNESS) as run, faults.power_cut(run.cluster.lab["vote1"]):
         run.must_stay(15)
 
 
@@ -66,7 +67,7 @@ EVENTS: Mapping[str, Callable[[Application], object]] = {
     "freeze of the standby": partial(
         steps.must_survive_standby_loss, name="freeze of the standby", fault=faults.frozen
     ),
-    "power cut of the witness": lose_witness,
+    WITNESS: lose_witness,
     "rolling restart": rolling_restart,
     "clone": clone,
     "deploy": partial(steps.must_not_interrupt, playbook="deploy"),

@@ -106,12 +106,17 @@ class Application:
             "PGPASSWORD": cluster.password,
         }
 
-    def _client(self, *argv: str) -> None:
+    def _client(self, *argv: str) -> str:
         environment = {**self._environment(), "PGCONNECT_TIMEOUT": "30"}
         done = subprocess.run(
             argv, env=environment, capture_output=True, text=True, timeout=patient(LONG_SECONDS), check=False
         )
         assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def pgbench(self, *options: str) -> str:
+        """Run pgbench on the primary, and return its report."""
+        return self._client("pgbench", *options)
 
     def ask(self, statement: str, server: Server | None = None) -> str:
         """Run SQL in its database as postgres, by default on the primary."""

@@ -82,7 +82,11 @@ class Three:
             return Completed(0, "", "")
 
         stopped = threading.Event()
-        agent = Agent(self.configs[name], EventLog(lambda _level, line: print(f"{time.monotonic():.2f}", name, line), lambda _event: None), runner)
+        agent = Agent(
+            self.configs[name],
+            EventLog(lambda _level, line: print(f"{time.monotonic():.2f}", name, line), lambda _event: None),
+            runner,
+        )
         thread = threading.Thread(target=daemon.serve, args=(agent, SystemdNotifier({}), stopped))
         thread.start()
         self.running[name] = stopped, thread
