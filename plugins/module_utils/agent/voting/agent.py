@@ -69,6 +69,7 @@ class Agent:
         state, self._boot = Path(config.state_directory), state_files.boot_id(Path(config.run_directory))
         self.standing, self.pause = Standing(config, self._boot), Flag(state, "paused")
         self.server = Server(config, self._boot, runner)
+        self.standing.prepare(self.server)
         self._node = Node(
             self.server.settings, self.server.instance, runner, clock, (self.server.store, self.server.files)
         )
@@ -130,7 +131,7 @@ class Agent:
         with self._lock:
             if (o := self._o) is None:
                 return None
-            fresh, standing, paused = self.heartbeats.fresh(), self.standing.record, self.pause.on
+            fresh, standing, paused = self.heartbeats.fresh(), self.standing.seen_with(o), self.pause.on
             failure = self._probes.failure(o, fresh)[:CAUSE_LENGTH] if not paused else ""
             running = o.own.postgres in (Postgres.PRIMARY, Postgres.STANDBY)
             failure = failure or (self._own.failure if running and o.own.token == self._own.report.token else "")
@@ -249,7 +250,7 @@ class Agent:
 
     def _when_stopped(self, view: View, now: float) -> Decision:
         o, server = view.o, self.server
-        if self.standing.is_out or decide.is_locked_out(o.record, o.name, locked=server.instance.lock.exists()):
+        if self.standing.is_out or not decide.may_run(o):
             return no_action("out", "the data on this node is not a verified copy of the primary")
         if self._restarting:
             start = Decision(Action.START_PRIMARY, "own_reign", "this node holds the term")
@@ -304,7 +305,7 @@ class Agent:
 
     def _when_standby(self, view: View) -> Decision:
         o, own, server = view.o, view.own, self.server
-        if decide.is_locked_out(o.record, o.name, locked=server.instance.lock.exists()):
+        if not decide.may_run(o):
             stop = Decision(Action.STOP, "diverged", "this node may have WAL that the primary lacks")
             return self._begin(stop, server.stop_standby)
         if o.own.candidate and o.config.primary == o.name and o.config.term == o.record.term:
@@ -368,12 +369,13 @@ class Agent:
         current = reading.ledger if reading else None
         if paused := self.pause.on:
             self.candidacy.end()
+        else:
+            self.server.remove_lock_if_clean()
         self.candidacy.begins(current, now)
         o = self._observe(current, now)
         if not paused:
             if o.own.candidate:
                 reserve.release(Path(self.config.state_directory))
-            self.server.remove_lock_if_clean()
             o = self._node.act(o, self._next_record(o))
         self._note_role(o, now)
         self._o = o
@@ -384,8 +386,10 @@ class Agent:
             self._decided(no_action("paused", "pgha-agent is paused: run pgha resume"))
             return
         replayed = row.position if (row := self._node.row) else 0
-        wanted = self.candidacy.request(view, replayed, now) or self.candidacy.registration(view, now)
-        self.key.ask(reading, wanted, urgent=bool(view.own.misses) or len(view.fresh) < len(view.silences))
+        wanted = self.candidacy.request(view, replayed, now) or (reading and self.candidacy.registration(view, now))
+        self.key.ask(
+            reading, wanted, urgent=bool(view.own.misses) or current is None or len(view.fresh) < len(view.silences)
+        )
         if o.own.postgres is Postgres.PRIMARY:
             self._decided(self._when_primary(view, now))
         elif o.own.postgres is Postgres.STANDBY:

@@ -100,7 +100,7 @@ def why_primary_is_lost(view: View, contact: Contact) -> str:
 def is_eligible(o: Observation) -> bool:
     """Return whether this node's data and priority let it become the primary."""
     wanted = o.policy.priority > 0 or o.config.primary == o.name
-    usable = o.record.data is Data.COMPLETE and not decide.is_locked_out(o.record, o.name, locked=o.locked)
+    usable = o.record.data is Data.COMPLETE and decide.may_run(o)
     return o.own.postgres is Postgres.STANDBY and wanted and usable
 
 

@@ -57,13 +57,13 @@ class Verbs:
     def _view(self) -> View:
         if (view := self._agent.view) is None:
             raise PghaError("pgha-agent has just started and has not polled PostgreSQL yet.")
-        standing = self._agent.standing.record
+        standing = self._agent.standing.seen_with(view.o)
         return replace(view, own=replace(view.own, role=standing.role, term=standing.term, paused=self._agent.pause.on))
 
     def _status(self, _request: dict[str, Any]) -> Answer:
         agent, view = self._agent, self._view()
         now, key, own = agent.clock(), agent.key, view.own
-        found = report.status(view, agent.standing.record)
+        found = report.status(view, agent.standing.seen_with(view.o))
         held = agent.decision.text if agent.decision.reason in ("no_majority", "no_etcd") else ""
         return {
             **of_pair.of_cluster(agent.config),

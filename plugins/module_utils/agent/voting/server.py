@@ -146,7 +146,6 @@ class Server:
         self.store = ElectionStore(self.settings, self.processes, boot)
         self.files = AutoConf(self.settings, self.instance)
         self._request = Path(config.run_directory, "start-request")
-        self.store.prepare()
 
     def _prepare_standby(self) -> None:
         """It starts without an upstream, and is connected when that is safe."""

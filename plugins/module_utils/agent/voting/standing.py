@@ -17,11 +17,11 @@ from pathlib import Path
 from ...common.errors import PghaError
 from ...common.unknown import Unknown
 from ...quorum import decide, election
-from ...quorum.model import Configuration, Observation, Postgres, Quorum, Record
+from ...quorum.model import Configuration, Data, Observation, Postgres, Quorum, Record
 from ...runtime import records, site_state
 from ..config import Config
 from ..core.model import Role, StateRecord
-from ..state_files import RecordFile, forget_election
+from ..state_files import ELECTION, RecordFile, forget_election
 from .conduct import View
 from .server import Server
 
@@ -60,11 +60,25 @@ class Standing:
         if not self._file.path.exists():
             forget_election(*directories)
         self.record = StateRecord() if isinstance(found, Unknown) else found
+        self._from_pair = not self.is_out and not Path(config.state_directory, ELECTION).exists()
+
+    def prepare(self, server: Server) -> None:
+        """A node of a pair has never voted, unlike one that has lost its record."""
+        server.store.prepare()
+        if self._from_pair:
+            server.store.update(lambda _record: Record(data=Data.REBUILT))
 
     @property
     def is_out(self) -> bool:
         """Whether PostgreSQL must not be started."""
         return self.record.role is Role.OUT
+
+    def seen_with(self, o: Observation) -> StateRecord:
+        """Return the record for others. A node that is locked out is out, unless an election needs it."""
+        if self.is_out or decide.may_run(o):
+            return self.record
+        proven = not decide.doubt(o.record)
+        return StateRecord(o.config.term or self.record.term, Role.OUT, self._boot, was_primary=True, may_rejoin=proven)
 
     def _save(self, record: StateRecord) -> None:
         if record != self.record:
@@ -72,16 +86,13 @@ class Standing:
             self.record = record
 
     def follow(self, o: Observation, server: Server) -> None:
-        """Take the role and the term from the election. A node with diverged WAL is out until it has rejoined."""
+        """Take the role and the term from the election."""
         server.store.repair()
         with self._lock:
             config = o.config
             if self.is_out or not config.start or server.store.record() != o.record:
                 return
-            if decide.is_locked_out(o.record, o.name, locked=server.instance.lock.exists()):
-                proven = not decide.doubt(o.record)
-                self._save(StateRecord(config.term, Role.OUT, self._boot, was_primary=True, may_rejoin=proven))
-            elif config.primary != o.name:
+            if config.primary != o.name:
                 self._save(StateRecord(config.term, Role.STANDBY, self._boot))
             elif o.own.postgres is Postgres.PRIMARY:
                 self._save(StateRecord(config.term, Role.PRIMARY, self._boot, sync_required=o.record.enforced.waits))
@@ -120,8 +131,10 @@ class Standing:
         """
         with self._lock:
             self._must_not_lead(view)
-            if not (automatic and self.is_out):
-                self._save(StateRecord(self.record.term, Role.OUT, self._boot))
+            seen = self.seen_with(view.o)
+            if automatic and seen.role is not Role.OUT:
+                raise PghaError("An election needs the data of this node.", next_step=STATUS)
+            self._save(seen if automatic else StateRecord(self.record.term, Role.OUT, self._boot))
             server.store.update(decide.rebuilt)
 
     def join(self, view: View, server: Server) -> None:

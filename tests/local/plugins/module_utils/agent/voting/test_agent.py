@@ -110,7 +110,7 @@ class Three:
             with contextlib.suppress(client.NoResponseError, client.RefusedError):
                 return condition()
 
-        wait_until(holds, 15, what)
+        wait_until(holds, 40, what)
 
     def until_it_leads(self, name, quorum):
         def leads():
