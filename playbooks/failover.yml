@@ -6,6 +6,7 @@
 #   ansible-playbook -i <inventory> playbooks/failover.yml -e pgha_target=n1
 #
 # Commits that exist only on another node are lost. Accept that by naming the node: -e pgha_accept_loss=n1
+# On the stack vote with three or more nodes, first power the unreachable nodes off, and say so: -e pgha_accept=node_down
 - name: Read the inventory
   ansible.builtin.import_playbook: private/_resolve.yml
 
@@ -25,6 +26,7 @@
         with:
           target: "{{ pgha_config.target }}"
           accept_loss: "{{ pgha_config.accept_loss }}"
+          accept: "{{ pgha_config.accept }}"
       register: pgha_failover
 
     - name: Show the plan
@@ -54,6 +56,7 @@
         call: control.tasks.failover
         with:
           lossy: "{{ hostvars['localhost']['pgha_failover']['may_lose_commits'] }}"
+          peer_is_off: "{{ hostvars['localhost']['pgha_failover']['others_are_off'] }}"
           limits: "{{ pgha_limits }}"
           described:
             cluster: "{{ pgha_config.cluster_name }}"

@@ -18,9 +18,10 @@
   tasks:
     - name: Refuse a stack without fencing
       ansible.builtin.assert:
-        that: not pgha_config.capabilities.lease
+        that: not pgha_config.capabilities.lease and not pgha_config.capabilities.election
         fail_msg: >-
-          There is nothing to check: the stack {{ pgha_config.stack }} has no fence devices. A primary that loses its lease demotes itself.
+          There is nothing to check: {{ 'the stack ' ~ pgha_config.stack ~ ' has no fence devices. A primary that loses its lease demotes itself.'
+          if pgha_config.capabilities.lease else 'the stack vote uses fence devices only with two nodes. A replaced primary cannot commit.' }}
         quiet: true
 
 - name: Query the fence devices

@@ -69,7 +69,7 @@
       ansible.builtin.debug:
         msg: "{{ pgha_restart_order.lines }}"
 
-- name: Lower the limits that WAL records
+- name: Restart a primary that does not switch over
   hosts: "{{ __pgha_order.first | default([]) + [__pgha_order.in_place | default('', true) or '!all'] }}"
   serial: 1
   gather_facts: false
@@ -85,6 +85,12 @@
     - name: Require every vote
       ansible.builtin.import_tasks: tasks/require_votes.yml
       when: inventory_hostname == __pgha_order.in_place
+
+    - name: Update the PostgreSQL packages of a single node
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: update
+      when: pgha_config.restart == 'updates' and pgha_topology.database | length == 1
 
     - name: Restart the primary in place
       pgha.cluster._node:

@@ -34,7 +34,8 @@
   pgha.cluster._node:
     call: drill.injection.isolate
     with:
-      addresses: "{{ (pgha_topology.database + [pgha_topology.vote]) | difference([inventory_hostname]) | map('extract', pgha_topology.addresses) | flatten }}"
+      addresses: >-
+        {{ (pgha_topology.database + [pgha_topology.vote]) | select | difference([inventory_hostname]) | map('extract', pgha_topology.addresses) | flatten }}
   when: __pgha_drill_fault in ['isolate_standby', 'isolate_primary'] and inventory_hostname == __pgha_drill_victim
 
 # Asynchronous, so that the node is powered on again even if the controller is lost.

@@ -42,15 +42,15 @@ cluster_running:
   returned: always
   type: bool
 with_quorum:
-  description: Whether this node reaches its peer or the witness, and so is not isolated.
+  description: Whether this node reaches its peer or the witness. Unless there are two nodes, a majority of etcd.
   returned: always
   type: bool
 votes:
-  description: The votes of this node, its peer and the witness, as C(expected) and C(total).
+  description: The votes of the nodes and the witness, as C(expected) and C(total).
   returned: always
   type: dict
 nodes:
-  description: Both nodes, each with C(name), C(online), C(maintenance) (paused), C(pending) and C(unclean) (lost).
+  description: All nodes, each with C(name), C(online), C(maintenance) (paused), C(pending) and C(unclean) (lost).
   returned: always
   type: list
   elements: dict

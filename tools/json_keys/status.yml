@@ -21,6 +21,21 @@ primary:
 redundant:
   description: Whether a standby could take over now.
   type: bool
+survives:
+  description:
+    - Whether the cluster would take writes again by itself, with every acknowledged commit, if hosts were lost now.
+    - Null without a reachable primary, and on the stack C(drbd).
+  type: dict
+  contains:
+    any_one_node:
+      description: Whichever database node is lost.
+      type: bool
+    any_two_nodes:
+      description: Whichever two are lost at the same time.
+      type: bool
+    zones:
+      description: By C(pgha_zone), if all hosts of that zone are lost. Empty without zones.
+      type: dict
 quorum:
   description: Whether the reachable nodes have quorum.
   type: bool

@@ -214,8 +214,8 @@ def failover(node: NodeConfig, manager: Manager, report: Report, *, lossy: bool,
 
 def restart_primary(node: NodeConfig, manager: Manager, *, check_mode: bool) -> None:
     """Restart it in place, unless it has lost its role or its standby since the preconditions were checked."""
-    view = manager.read()[0]
-    if view.role != PRIMARY or view.paused or not view.candidates:
+    view, single = manager.read()[0], len(node.peers) == 1
+    if view.role != PRIMARY or view.paused or not (view.candidates or single):
         raise PghaError(
             f"{node.name} is no longer the primary of a redundant cluster.", next_step="run the status playbook"
         )
@@ -233,6 +233,8 @@ def restart_primary(node: NodeConfig, manager: Manager, *, check_mode: bool) -> 
         )
         if probe.processes.identify() == postmaster:
             raise PghaError(f"PostgreSQL on {node.name} was not restarted.", next_step="run the status playbook")
+        if single:
+            return
         wait_until_redundant(manager, node.name)
         position, standbys = probe.link.poll().position, [name.lower() for name in node.peers if name != node.name]
 

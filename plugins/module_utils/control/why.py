@@ -48,7 +48,9 @@ def _reasons(cluster: ClusterState, node: NodeState, primary: str) -> Iterator[s
         )
     if node.is_standby:
         yield "it receives the primary's changes" if node.replication.streaming else "it receives no changes"
-    if node.is_standby and streaming:
+    if node.is_standby and cluster.capabilities.election and member.commits is Commits.CANDIDATE:
+        yield "commits wait for another zone and not for it, but it can be promoted"
+    elif node.is_standby and streaming:
         yield _COMMITS.get(member.commits if member.current else Commits.UNKNOWN, "it may lack acknowledged commits")
     if member.lockout in _LOCKOUTS:
         yield _LOCKOUTS[member.lockout]

@@ -723,7 +723,8 @@ _RUN = {
             "promoted without its source, when a diverged site is rewound and not moved aside, or when a stopped "
             "`drbd` cluster is removed.",
             "source_down": "The source of a standby cluster is down, and stays down during the promotion.",
-            "node_down": "An unreachable node of a standby cluster is powered off, or a broken one is given up.",
+            "node_down": "The unreachable nodes are powered off: in a failover on `vote` with three or more nodes, or "
+            "in a standby cluster. There it also gives up a broken one.",
             "peer_data_loss": "Both sites have taken writes, and this one is kept.",
             "collation_mismatch": "An upgrade or a copy proceeds although text indexes have other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
@@ -736,6 +737,7 @@ _RUN = {
         playbooks=(
             "deploy",
             "switchover",
+            "failover",
             "rolling_restart",
             "drill",
             "upgrade",

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from .capabilities import Capabilities
 from .manager import Membership
 
 RECHECK = "check again in 30 s"
@@ -96,6 +97,7 @@ AGENT = Advice(
 )
 KEEPALIVED = replace(AGENT, restore_vip="on {name}: systemctl restart keepalived", witness="VRRP and the ping targets")
 VOTE = replace(AGENT, check_witness="systemctl status 'pgha-relay-*'")
+ELECTION = replace(AGENT, confirm_off_without_device="", release_writes="", clear_fence_failure="")
 
 PATRONI = Advice(
     manager="Patroni",
@@ -110,3 +112,8 @@ PATRONI = Advice(
 
 ADVICE = {"pacemaker": PACEMAKER, "keepalived": KEEPALIVED, "vote": VOTE, "drbd": PACEMAKER, "patroni": PATRONI}
 """By stack."""
+
+
+def advice_of(stack: str, capabilities: Capabilities) -> Advice:
+    """Return the advice for a cluster of that stack with those capabilities."""
+    return ELECTION if capabilities.election else ADVICE[stack]

@@ -42,6 +42,11 @@ class Capabilities:
     failover_slots: bool = True
     major_upgrade: bool = True
 
+    @property
+    def fences(self) -> bool:
+        """Whether it uses the fence devices that there are."""
+        return not (self.lease or self.election)
+
 
 # The operator's decision replaces the witness's vote. pgha-agent still requires proof that its peer is off.
 _AGENT = Capabilities(manager="agent", agent=True, failover_needs_quorum=False, manages_auto_conf=True)
@@ -62,7 +67,7 @@ CAPABILITIES = {
 }
 """By stack. :func:`capabilities_of` also considers the number of nodes."""
 
-_ELECTION = replace(_AGENT, election=True, scalable=True, always_starts_as_standby=True, failover_needs_quorum=True)
+_ELECTION = replace(_AGENT, election=True, scalable=True, always_starts_as_standby=True)
 _UNLESS_A_PAIR = {"vote": _ELECTION}
 
 

@@ -104,6 +104,8 @@ class Code(enum.Enum):
     POSTGRES_NOT_RESPONDING = (Topic.NODES, _PROBLEM, "PostgreSQL is running but does not respond.")
 
     NOT_REDUNDANT = (Topic.REPLICATION, _PROBLEM, "No standby could take over with the latest commits.")
+    SINGLE_NODE = (Topic.REPLICATION, _WARNING, "The cluster has one node, so it is not redundant.")
+    COMMITS_IN_ONE_ZONE = (Topic.REPLICATION, _PROBLEM, "Commits wait only for standbys in the primary's own zone.")
     STANDBY_NOT_STREAMING = (Topic.REPLICATION, _PROBLEM, "A standby is not streaming from the primary.")
     STANDBY_REPLAYING = (Topic.REPLICATION, _PROBLEM, "A standby is replaying its local WAL before it streams.")
     STANDBY_CATCHING_UP = (Topic.REPLICATION, _PROBLEM, "A standby is streaming but has not caught up.")

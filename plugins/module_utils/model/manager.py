@@ -47,7 +47,10 @@ class Commits(enum.Enum):
     """It is one of several standbys that together have them all."""
     ASYNCHRONOUS = enum.auto()
     CANDIDATE = enum.auto()
-    """It would become the synchronous standby if the present one failed."""
+    """It would become the synchronous standby if the present one failed.
+
+    With the election of pgha-agent it is in the primary's zone, and gets what it lacks from the others if it wins.
+    """
     BEHIND = enum.auto()
     UNKNOWN = enum.auto()
 
@@ -60,7 +63,13 @@ class Lockout(enum.Enum):
     AHEAD_OF_PRIMARY = enum.auto()
 
 
-_DATA_STATUS = {Commits.ALL: "STREAMING|SYNC", Commits.ASYNCHRONOUS: "STREAMING|ASYNC", Commits.BEHIND: "DISCONNECT"}
+_DATA_STATUS = {
+    Commits.ALL: "STREAMING|SYNC",
+    Commits.QUORUM: "STREAMING|QUORUM",
+    Commits.CANDIDATE: "STREAMING|POTENTIAL",
+    Commits.ASYNCHRONOUS: "STREAMING|ASYNC",
+    Commits.BEHIND: "DISCONNECT",
+}
 _ENUMS: Mapping[str, type[enum.Enum]] = {
     "membership": Membership,
     "admission": Admission,
@@ -153,8 +162,10 @@ class Member:
         """Whether the cluster manager would promote it, provided that it has the commits."""
         return self.online and self.current and self.priority > 0 and not self.vetoed
 
-    def has_caught_up(self, mode: Mode) -> bool:
+    def has_caught_up(self, mode: Mode, *, election: bool = False) -> bool:
         """Return whether the record shows all the commits that a replication mode promises."""
+        if election and self.commits is Commits.CANDIDATE:
+            return True
         if mode is Mode.ASYNC:
             return self.commits not in (Commits.BEHIND, Commits.UNKNOWN)
         return self.commits in (Commits.ALL, Commits.QUORUM)

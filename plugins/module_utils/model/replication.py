@@ -87,6 +87,7 @@ class ReplicationState:
     :ivar streaming: it receives changes from another node.
     :ivar replay_lag_bytes: WAL that it has received and not yet replayed.
     :ivar synchronous: ``synchronous_standby_names`` is set, so commits wait for a standby.
+    :ivar confirmations: for how many standbys, if that was read.
     :ivar last_synchronous_standby: the standby that had every commit when this node was last primary; empty if there
         was none, None if that is not known.
     :ivar differing_bytes: how much of its disk differs from the primary's, according to an online verification.
@@ -101,6 +102,7 @@ class ReplicationState:
     last_synchronous_standby: str | None = None
     differing_bytes: int = 0
     owner_mismatch: bool = False
+    confirmations: int = 1
 
     def replica(self, name: str) -> Replica | None:
         """Return a standby that is connected to this node. The resource agent connects under a lower-case name."""

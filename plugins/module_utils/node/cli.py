@@ -30,7 +30,7 @@ HELP = {
     "switchover": "make a standby the primary, without losing a commit",
     "failover": "make this node the primary, when the cluster does not do that by itself",
     "rebuild": "make this node a standby of the primary again; data that only it has is kept aside",
-    "forget": "give up this node's term and role in pgha-agent, so that the peer can be the primary; the data is kept",
+    "forget": "give up this node's term and role in pgha-agent, so that another can be the primary; the data is kept",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "events": "list the latest events that this node has recorded",
     "pause": "suspend automatic failover and rejoin",
@@ -81,7 +81,7 @@ def parser() -> argparse.ArgumentParser:
     add(
         "--peer-is-off",
         action="store_true",
-        help="skip pgha-agent's fencing: you know that the peer is off",
+        help="skip pgha-agent's fencing: you know that every unreachable node is off",
     )
     commands["rebuild"].add_argument(
         "--how",

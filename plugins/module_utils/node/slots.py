@@ -29,7 +29,10 @@ from .state.snapshot import PRIMARY, STANDBY, ServiceView
 
 FAILOVER_FILE = "failover-slots.conf"
 """In the observer's state directory; the deployed settings include it."""
-SETTINGS = "SELECT current_setting('synchronous_standby_names'), current_setting('synchronized_standby_slots')"
+SETTINGS = """
+SELECT current_setting('synchronous_standby_names'), current_setting('synchronized_standby_slots'),
+       ARRAY(SELECT slot_name::text FROM pg_replication_slots WHERE slot_type = 'physical')
+"""
 DROP_STALE = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
 WHERE failover AND NOT synced AND NOT active AND pg_is_in_recovery()
@@ -48,15 +51,22 @@ WHERE slot_name = ANY ('{{{names}}}') AND NOT active
 """
 
 
-def awaited(synchronous_names: str, streaming: Collection[str], nodes: Collection[str]) -> list[str] | None:
+def awaited(
+    synchronous_names: str, streaming: Collection[str], nodes: Collection[str], current: str, existing: Collection[str]
+) -> list[str] | None:
     """Return the slots that a change must reach before a logical client gets it; None to keep the current ones.
 
     While commits wait for a standby that does not stream, that standby may be taking over. Only the cluster manager can
-    rule that out, and it then stops waiting for it.
+    rule that out, and it then stops waiting for it. Among several standbys the others confirm commits meanwhile, so the
+    list must still grow: that of a new primary is empty, and its predecessor is among those that do not stream.
     """
     listed = re.findall(r"[\w.-]+", synchronous_names.lower())
     named = {node for node in nodes if node.lower() in listed}
-    return sorted(map(slot_name, streaming)) if named <= set(streaming) else None
+    if named <= set(streaming):
+        return sorted(map(slot_name, streaming))
+    present = set(re.findall(r"\w+", current))
+    missing = {slot_name(node) for node in (*named, *streaming)}.intersection(existing) - present
+    return sorted(present | missing) if missing and len(nodes) > 2 else None
 
 
 def maintain_failover_slots(
@@ -65,9 +75,9 @@ def maintain_failover_slots(
     """Set ``synchronized_standby_slots``; on a former primary, drop the slots that block their own synchronisation."""
     if service.state not in (PRIMARY, STANDBY) or not nodes:
         return
-    names, current = ask(SETTINGS)[0]
+    names, current, existing = ask(SETTINGS)[0]
     streaming = [one["name"] for one in service.replicas if one["state"] == "streaming"]
-    slots = awaited(names, streaming, nodes) if service.state == PRIMARY else []
+    slots = awaited(names, streaming, nodes, current, existing) if service.state == PRIMARY else []
     if service.streaming:
         ask(DROP_STALE)
     if slots is None:

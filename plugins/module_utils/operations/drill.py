@@ -117,6 +117,8 @@ def drill_plan(status: Status, wanted: Sequence[str], accepted: Collection[str],
         reasons.append(unsafe("client_is_node", f"pgha_drill_client is {client}, which the drill may power off."))
     if cluster.units:
         reasons.append(no_postgresql(cluster))
+    elif len(cluster.nodes) == 1:
+        reasons.append(unsafe("single_node", f"{cluster.nodes[0].name} is the only node, so none could take over."))
     elif status.health is not Health.OK or not status.redundant:
         found = "; ".join(problems(status.findings))
         reasons.append(unsafe("not_healthy", f"The cluster is {status.health.value}: {found}."))

@@ -24,7 +24,7 @@ from ..ocf.attributes import LATEST
 from ..stacks.registry import read_cluster
 from .reasons import SEE_STATUS, no_such_node
 
-LOSS_ACCEPTED = "loss_accepted"
+LOSS_ACCEPTED, NODE_DOWN = "loss_accepted", "node_down"
 
 
 def _may_become_writable(cluster: ClusterState, node: NodeState) -> bool:
@@ -44,7 +44,10 @@ def _cannot_write(cluster: ClusterState, other: NodeState, *, seen_off: bool) ->
         return unknown("still_runs", _hangs(name))
     if other.role is not Role.UNKNOWN:
         return safe("takes_no_writes", f"{name} is reachable and accepts no writes ({other.role}).")
-    if other.member.membership is Membership.OFFLINE:
+    election = cluster.capabilities.election
+    if election and not seen_off:
+        return unknown(NODE_DOWN, f"{name} is unreachable, and may be taking writes together with other nodes.")
+    if other.member.membership is Membership.OFFLINE and not election:
         return safe("proven_off", f"the cluster reports {name} as offline: {cluster.advice.offline_means}.")
     if seen_off:
         return safe("seen_off", f"{name} is unreachable, and you have verified that it is off.")
@@ -133,7 +136,7 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
             extent += f" and {name} at {lsn_text(mine.lsn)}, at least {max(theirs.lsn - mine.lsn, 0)} bytes behind"
             if theirs.timeline != mine.timeline:
                 extent += f" and on timeline {mine.timeline} instead of {theirs.timeline}"
-    stale = "" if member.current else ", which may be stale: it has not rejoined its peers since its restart"
+    stale = "" if member.current else ", which may be stale: it has been out of contact with the other nodes"
     message = (
         f"{name} may lack acknowledged commits (its data is recorded as {data_status or 'unknown'}{stale}): "
         f"{extent}{_lost_seconds(target, ahead)}."
@@ -141,9 +144,15 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
     return _loss(target, accepted, message, advice)
 
 
+def _commits_are_blocked(cluster: ClusterState, primary: NodeState) -> bool:
+    confirming = sum(cluster.replica(node.name).synchronous for node in cluster.nodes)
+    waits = primary.replication.synchronous and confirming < primary.replication.confirmations
+    return bool(primary.member.hold_reason) or (cluster.capabilities.election and waits)
+
+
 def _target(cluster: ClusterState, target: NodeState, accepted: str) -> Reason:
     name = target.name
-    if target.is_primary and not target.member.hold_reason:
+    if target.is_primary and not _commits_are_blocked(cluster, target):
         return unsafe("is_primary", f"{name} is already the primary.")
     if target.role is Role.UNKNOWN or not target.member.online:
         return unknown(
@@ -198,6 +207,9 @@ def plan_failover(
     if verdict.blocks:
         first, option = ("pgha why", "--accept-loss ") if on_node else (SEE_STATUS, "-e pgha_accept_loss=")
         reasons = " ".join(reason.message for reason in verdict.reasons)
+        if any(reason.code == NODE_DOWN for reason in verdict.reasons):
+            vouch = "--peer-is-off" if on_node else f"-e pgha_accept={NODE_DOWN}"
+            first += f". Bring the unreachable nodes back; or, only after you have powered them off, add: {vouch}"
         raise PghaError(
             "The failover is refused: " + (reasons.replace("-e pgha_target=", "run this on ") if on_node else reasons),
             expected="no other node that could accept a write, and a target with every acknowledged commit",
@@ -211,6 +223,8 @@ def plan_failover(
 
 
 @reads
-def check(servers: list[dict[str, Any]], target: str, accept_loss: str = "") -> Result:
-    """Check the preconditions of failover.yml."""
-    return plan_failover(read_cluster(servers), target, accept_loss)
+def check(servers: list[dict[str, Any]], target: str, accept_loss: str = "", accept: Sequence[str] = ()) -> Result:
+    """Check the preconditions of failover.yml. Only with the election does the operator's word replace a proof."""
+    cluster = read_cluster(servers)
+    off = cluster.capabilities.election and NODE_DOWN in accept
+    return {**plan_failover(cluster, target, accept_loss, peer_is_off=off), "others_are_off": off}

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ..common.calls import Function
 from ..common.errors import UNCHANGED, PghaError
 from ..common.verdict import Reason, unknown, unsafe
@@ -19,6 +21,14 @@ def no_such_node(cluster: ClusterState, name: str, variable: str = "pgha_target"
     """Return the reason for a name that is not a database node of the inventory."""
     names = ", ".join(node.name for node in cluster.nodes)
     return unsafe("no_such_server", f"{variable} names {name or 'nothing'}; the database nodes are {names}.")
+
+
+def last_standby(cluster: ClusterState, name: str) -> Iterator[Reason]:
+    """Yield the reason against stopping the only standby that streams, where a primary never commits alone."""
+    working = [node.name for node in cluster.nodes if cluster.replica(node.name).streaming]
+    if cluster.capabilities.election and working == [name]:
+        message = f"{name} is the only standby that streams, so writes would stop without it: bring another back first."
+        yield unsafe("last_standby", message)
 
 
 def no_postgresql(cluster: ClusterState) -> Reason:

@@ -19,7 +19,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..model.service import Role
 from ..stacks.registry import read_cluster
-from .reasons import NAME_TARGET, knows_standby_clusters, no_such_node
+from .reasons import NAME_TARGET, knows_standby_clusters, last_standby, no_such_node
 from .standby_cluster import to_rebuild
 
 How = Literal["cheapest", "clone", "backup"]
@@ -106,6 +106,9 @@ def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = 
         return {"targets": [], "lines": [line]}
     targets = chosen(cluster, target)
     reasons = dict.fromkeys(reason for name in targets for reason in rebuild_verdict(cluster, name).reasons)
+    nodes = [node for node in cluster.nodes if node.name in targets]
+    stopped = [node.name for node in nodes if clone or needed(node)]
+    reasons |= dict.fromkeys(reason for name in stopped for reason in last_standby(cluster, name))
     nothing = safe(
         "none_needed", "Every reachable node is the primary, is streaming from it, or is still replaying WAL."
     )
@@ -116,9 +119,8 @@ def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = 
             expected="one primary, and another reachable node to rebuild",
             next_step=next_step,
         )
-    nodes = [node for node in cluster.nodes if node.name in targets]
     return {
-        "targets": [node.name for node in nodes if clone or needed(node)],
+        "targets": stopped,
         "lines": [*(reason.message for reason in verdict.reasons), *(_plan(node, clone=clone) for node in nodes)],
     }
 

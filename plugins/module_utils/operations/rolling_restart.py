@@ -21,8 +21,9 @@ from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..migrations.lower_limits import lowered_by_restart
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig, Mode
+from ..model.rehearsal import Obstacle
 from ..stacks.registry import read_cluster
-from .reasons import no_postgresql
+from .reasons import last_standby, no_postgresql
 from .switchover import (
     ACCEPTABLE,
     NOT_READY,
@@ -101,7 +102,7 @@ class Order:
     @property
     def needed(self) -> bool:
         """Whether any node restarts."""
-        return bool(self.standbys or self.primary or self.hosts)
+        return bool(self.standbys or self.primary or self.hosts or self.in_place)
 
 
 def _is_due(node: NodeState, scope: Scope, in_place: str) -> bool:
@@ -127,6 +128,18 @@ def _against_reboots(hosts: Sequence[Host], scope: Scope, accepted: Collection[s
         yield apply_acceptance(unsafe("proxy_outage", outage), accepted)
 
 
+def _of_single_node(node: NodeState, scope: Scope, accepted: Collection[str], hosts: Sequence[Host]) -> Order:
+    """It restarts as the primary, or reboots like a host without a role."""
+    rebooting = tuple(host.name for host in sorted(hosts, key=lambda host: host.holds_vip) if host.is_due(scope))
+    in_place = node.name if node.name not in rebooting and _is_due(node, scope, "") else ""
+    reasons = list(_against_reboots(hosts, scope, accepted))
+    if in_place or node.name in rebooting:
+        obstacles = (unsafe(NOT_READY, f"{Obstacle(**one).with_fix(node.name)}.") for one in node.vitals.obstacles)
+        reasons += [apply_acceptance(reason, accepted) for reason in (*interrupted_backup(node), *obstacles)]
+    nothing = safe("nothing_waits", f"Nothing on {node.name} is waiting for a restart.")
+    return Order((), "", "", judge(reasons or [nothing]), rebooting, in_place)
+
+
 def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str], hosts: Sequence[Host] = ()) -> Order:
     """Plan the restarts, and decide whether they may go ahead."""
     if cluster.units:
@@ -134,6 +147,8 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         return Order((), "", "", judge([no_postgresql(cluster)]))
     if scope is Scope.COROSYNC and not cluster.capabilities.corosync:
         return Order((), "", "", judge([unsafe("no_corosync", "This cluster does not use Corosync.")]))
+    if cluster.primary and len(cluster.nodes) == 1:
+        return _of_single_node(cluster.primary, scope, accepted, hosts)
     primary = cluster.primary.name if cluster.primary else ""
     if primary and (broken := tuple(node.name for node in cluster.nodes if _broken_by_update(node))):
         message = f"{', '.join(broken)} cannot stream since a package update, and restarts first. Then run this again."
@@ -168,6 +183,7 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         checked = switchover_verdict(cluster, standby.name, tolerated).reasons
         reasons += [reason for reason in checked if reason.code not in _SWITCHOVER_ONLY]
         reasons += [apply_acceptance(reason, accepted) for reason in interrupted_backup(standby)]
+        reasons += last_standby(cluster, standby.name)
     target = ""
     if not primary or primary in due or in_place:
         target = choose(cluster)
@@ -195,7 +211,8 @@ def _lines(order: Order, restarts: str) -> list[str]:
         return [reason.message for reason in order.verdict.reasons]
     lines = [f"{name} {restarts} as a standby." for name in order.first]
     if order.in_place:
-        lines.append(f"{order.in_place} restarts as the primary, to lower a limit. Clients are disconnected.")
+        why = ", to lower a limit" if order.standbys else ""
+        lines.append(f"{order.in_place} restarts as the primary{why}. Clients are disconnected.")
     lines += [f"{name} {restarts} as a standby." for name in order.standbys]
     if order.primary:
         lines += [

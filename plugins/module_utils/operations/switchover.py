@@ -18,7 +18,7 @@ from ..common.errors import PghaError
 from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import ClusterConfig, Mode
-from ..model.manager import Membership
+from ..model.manager import Commits, Membership
 from ..model.rehearsal import Obstacle
 from ..model.service import Role
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
@@ -90,7 +90,8 @@ def _target(cluster: ClusterState, target: NodeState, primary: NodeState) -> Ite
         yield unsafe(
             "other_timeline", f"{name} is on timeline {target.data.timeline} and not on {primary.data.timeline}."
         )
-    if cluster.config.mode is not Mode.ASYNC and not replica.synchronous:
+    in_own_zone = cluster.capabilities.election and target.member.commits is Commits.CANDIDATE
+    if cluster.config.mode is not Mode.ASYNC and not (replica.synchronous or in_own_zone):
         current = next((replica.name for replica in primary.replication.replicas if replica.sync_state == "sync"), "")
         command = cluster.advice.change_synchronous.format(current=current, name=name)
         hint = f" {current} is. To change that: {command}." if current and command else ""
@@ -225,6 +226,8 @@ def plan_switchover(cluster: ClusterState, target: str, accepted: Collection[str
     primary, target = cluster.primary.name if cluster.primary else "", target or choose(cluster)
     if [node.name for node in cluster.primaries] == [target] and not cluster.manager.maintenance_until:
         return Plan(False, primary, target, [f"{target} is already the primary."])
+    if primary and len(cluster.nodes) == 1 and not target:
+        raise PghaError(f"The switchover is refused: {primary} is the only node.", next_step="docs/guides/standbys.md")
     # If no node was named and none is eligible, report what blocks each of them.
     names = [target] if target else [node.name for node in cluster.others(primary)]
     reasons = [reason for name in names for reason in switchover_verdict(cluster, name, accepted).reasons]

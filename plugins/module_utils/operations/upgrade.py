@@ -79,7 +79,7 @@ def _obstacles(
         yield _refused("postgresql_port has changed too", "change one thing at a time")
     if any(one.paused for one in nodes.values()):
         yield _refused("failover is paused")
-    if not own.redundant:
+    if not own.redundant and len(nodes) > 1:
         yield _refused("the cluster is not redundant")
     for name in (name for name in nodes if name != primary and streaming):
         if nodes[name].role != STANDBY or name.lower() not in map(str.lower, own.streaming):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from ..model.advice import ADVICE, Advice
+from ..model.advice import advice_of
 from ..model.capabilities import CAPABILITIES, Capabilities, capabilities_of
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
@@ -43,11 +43,6 @@ class Stack:
         """What it can do with two nodes."""
         return CAPABILITIES[self.name]
 
-    @property
-    def advice(self) -> Advice:
-        """The commands that it advises."""
-        return ADVICE[self.name]
-
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:
         """Return whether a machine is new although the cluster knows its name, because it replaces another."""
         return False
@@ -66,7 +61,11 @@ class Stack:
     def cluster(self, config: ClusterConfig, manager: ManagerState, nodes: Iterable[NodeState]) -> ClusterState:
         """Assemble the state of a cluster of this stack."""
         nodes = tuple(nodes)
-        return ClusterState(self.name, capabilities_of(self.name, len(nodes)), self.advice, config, manager, nodes)
+        capabilities = capabilities_of(self.name, len(nodes))
+        if capabilities.election and not manager.quorum:
+            # The majority may have gone on without these nodes, and they would not have heard of it.
+            nodes = tuple(replace(node, member=replace(node.member, current=False)) for node in nodes)
+        return ClusterState(self.name, capabilities, advice_of(self.name, capabilities), config, manager, nodes)
 
     def read(self, servers: Sequence[Facts], config: ClusterConfig) -> ClusterState:
         """Parse the result of :func:`registry.collect`, and add the findings that are specific to this stack."""

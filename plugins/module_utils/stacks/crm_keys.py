@@ -22,7 +22,7 @@ _PACEMAKER_ONLY: dict[str, Any] = {
 
 
 def _attributes(member: Member, *, with_role: bool) -> dict[str, str]:
-    complete = member.commits is Commits.ALL
+    complete = member.commits in (Commits.ALL, Commits.QUORUM)
     status = "PRI" if member.promoted else ("HS:sync" if complete else "HS:async") if member.streaming else ""
     of_data = {
         "pgha-data": "ready",

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -118,6 +119,7 @@ def _data(postgres: Facts) -> DataDirectory:
 
 
 def _replication(postgres: Facts) -> ReplicationState:
+    quorum = re.match(r"ANY (\d+)", postgres.get("synchronous_standby_names") or "")
     return ReplicationState(
         streaming=bool(postgres.get("streaming")),
         replay_lag_bytes=int(postgres.get("lag_bytes") or 0),
@@ -130,6 +132,7 @@ def _replication(postgres: Facts) -> ReplicationState:
         last_synchronous_standby=postgres.get("last_synchronous_standby"),
         differing_bytes=int(postgres.get("differs") or 0),
         owner_mismatch=bool(postgres.get("cannot_read")),
+        confirmations=int(quorum[1]) if quorum else 1,
     )
 
 

@@ -90,6 +90,9 @@ def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Fin
     if primary and primary.member.hold_reason:
         # Fencing is not what the cluster manager is waiting for then.
         return
+    if cluster.capabilities.election:
+        # Nothing waits for a lost node to be off.
+        return
     manager = cluster.manager
     effect = " No node is promoted until then." if not primary and manager.fencing_enabled else ""
     for name in (one.name for one in manager.members if one.membership is Membership.LOST):
@@ -140,7 +143,7 @@ def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report fence devices that are missing or do not work, and fencing that is in progress."""
-    for node in () if cluster.capabilities.lease else cluster.nodes:
+    for node in cluster.nodes if cluster.capabilities.fences else ():
         if Evidence.FENCE_DEVICES not in cluster.uncollected or _check_of_devices(cluster, node.name):
             yield from _devices(cluster, node.name)
     if cluster.config.accept_split_brain:

@@ -25,7 +25,7 @@ def as_html(status: Status, when: str) -> str:
         tag("p", f"As of {when}. This page does not update itself.", class_="soft"),
         tag("p", text.headline(status), class_=f"verdict {_CLASSES.get(status.health, 'bad')}"),
         table(text.COLUMNS, (text.row(cluster, node) for node in cluster.nodes)),
-        tag("ul", *(tag("li", line) for line in text.details(cluster))),
+        tag("ul", *(tag("li", line) for line in text.details(status))),
         *section("Problems", problems(status.findings)),
         *section("What to do", [tag("code", action) for action in actions(status.findings)]),
         *section("Warnings", warnings(status.findings)),

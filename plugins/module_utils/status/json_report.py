@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
+
 from ..model.cluster import ClusterState, FenceCheck, NodeState
 from ..model.findings import actions, problems, warnings
 from . import backups, site
@@ -60,6 +62,7 @@ def as_json(status: Status) -> dict[str, object]:
         "state": status.health.value,
         "primary": status.primary.name if status.primary else None,
         "redundant": status.redundant,
+        "survives": asdict(survival) if (survival := status.survival) else None,
         "quorum": cluster.manager.quorum,
         "votes": {"expected": votes.expected, "total": votes.present} if votes else {},
         "vote_host": config.witness or None,

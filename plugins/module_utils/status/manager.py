@@ -17,7 +17,15 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
     absent = len(manager.members) - len(manager.connected)
     # The witness gives its vote to the larger partition.
     minority = 2 * absent > len(manager.members)
-    if not manager.quorum:
+    election = cluster.capabilities.election
+    if not manager.quorum and election:
+        yield Finding(
+            Code.NO_QUORUM,
+            "the reachable nodes have no majority in etcd: no primary can be elected",
+            f"bring back another node{' or the witness' if witness else ''}; or, if they are permanently lost: "
+            'docs/runbooks/failover.md, "The majority is lost"',
+        )
+    elif not manager.quorum:
         # A running primary continues, but the cluster cannot recover from the next fault.
         yield Finding(
             Code.NO_QUORUM,
@@ -30,7 +38,7 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
         return
     message = f"{votes.present} of {votes.expected} votes are present"
     # Each absent node accounts for one vote. Any further missing vote is the witness's.
-    if witness and votes.missing > absent and not (minority or cluster.capabilities.lease):
+    if witness and votes.missing > absent and not (minority or cluster.capabilities.lease or election):
         command = cluster.advice.check_witness
         action = f"check that {witness} is up" + (f", and on it: {command}" if command else "")
         yield Finding(Code.WITNESS_NOT_VOTING, f"{message}: the witness {witness} is not voting", action)
@@ -94,11 +102,12 @@ def _stores(cluster: ClusterState) -> Iterator[Finding]:
             f"check that {name} is up, and on it: systemctl status pgha-etcd-{config.name}. If it has lost its "
             f"data, {config.play('deploy')} replaces the member",
         )
+    lost = "the primary" if cluster.capabilities.election else "a node"
     for name, problem in manager.etcd_problems.items():
         yield Finding(
             Code.ETCD_CANNOT_DECIDE,
-            f"if a node is lost now, writes stop, because {name} cannot use etcd: {problem}",
-            "restore the quorum of etcd; the nodes enrol a new key once both run",
+            f"if {lost} is lost now, writes stop, because {name} cannot use etcd: {problem}",
+            "restore the quorum of etcd; the nodes enrol a new key once they run",
         )
     for name in (name for name, serves in manager.zookeeper.items() if not serves):
         yield Finding(

@@ -123,7 +123,7 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
         action = failover or ("" if cluster.primaries else config.last_resort(name))
         return Finding(Code.START_WITHHELD, f"PostgreSQL is not running on {name}: {member.hold_reason}", action)
     never_started = member.admission is Admission.NONE and not member.data_status and not member.leaving
-    if len(cluster.manager.members) > 2 and cluster.primaries and never_started:
+    if len(cluster.manager.members) > 2 and cluster.primaries and never_started and not cluster.capabilities.agent:
         # A rebuild could not complete, because the cluster still runs the service on two nodes only.
         message = f"the addition of {name} was started but not completed"
         return Finding(Code.ADDITION_INCOMPLETE, message, config.play("add_standby", name))
@@ -178,11 +178,13 @@ def _membership_change(cluster: ClusterState, node: NodeState) -> Finding | None
 
 
 def _recorded(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
-    """Report a member that is not in service. A lost one is a finding about fencing."""
+    """Report a member that is not in service. Where nodes are fenced, a lost one is a finding about that."""
     state = node.member.membership
     if node.member.out_of_service:
         command = cluster.advice.return_to_service.get(state, "").format(name=node.name)
         yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state} mode", command)
+    elif state is Membership.LOST and cluster.capabilities.election:
+        yield Finding(Code.NODE_NOT_JOINED, f"pgha-agent has no contact with {node.name}")
     elif state in (Membership.OFFLINE, Membership.UNKNOWN, Membership.PENDING):
         message = f"the cluster reports {node.name} as {state}"
         if node.reached:

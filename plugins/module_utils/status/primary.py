@@ -94,7 +94,7 @@ def _promotion(cluster: ClusterState, best: Copy, command: str) -> str:
     members = [node.member for node in cluster.nodes]
     # No node takes over from a peer that has itself on record as primary, and that term might outrank the new one.
     rivals = [one.name for one in members if one.name != best.name and one.claims_primary]
-    if rivals:
+    if rivals and not cluster.capabilities.election:
         command = f"on {rivals[0]}: {cluster.advice.forget_term}; then {command}"
     # The cluster manager may be about to promote such a node by itself.
     eligible = any(

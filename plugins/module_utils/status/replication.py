@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ..model.advice import RECHECK
 from ..model.cluster import ClusterState, Evidence, NodeState
@@ -14,6 +14,7 @@ from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.manager import Commits
 from ..model.rehearsal import PROMOTION, REJOIN
+from ..quorum.model import Quorum
 from .fencing import cannot_be_fenced
 from .primary import withdraw
 
@@ -85,24 +86,89 @@ def _complete_standbys(cluster: ClusterState, primary: NodeState) -> list[NodeSt
     ]
 
 
-def is_redundant(cluster: ClusterState, primary: NodeState) -> bool:
-    """Return whether a standby could take over now, and the primary could then rejoin. A finding says why not."""
+def remaining_standbys(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> list[NodeState]:
+    """Return the standbys that stream, apart from the lost ones."""
+    read = _replicas_were_read(cluster, primary)
+
+    def streams(node: NodeState) -> bool:
+        replica = cluster.replica(node.name)
+        return replica.streaming or replica.synchronous if read else node.member.streaming
+
+    return [node for node in cluster.others(primary.name) if node.name not in lost and streams(node)]
+
+
+def _successors(cluster: ClusterState, primary: NodeState) -> list[NodeState]:
+    """Return the standbys that have the commits, or would get them from the others in an election."""
+    others = remaining_standbys(cluster, primary, ()) if cluster.capabilities.election else ()
+    return _complete_standbys(cluster, primary) + [node for node in others if node.member.commits is Commits.CANDIDATE]
+
+
+def keeps_quorum(cluster: ClusterState, lost: Collection[str]) -> bool:
+    """Return whether the cluster manager could still decide without these hosts."""
+    manager = cluster.manager
+    if members := manager.etcd or manager.zookeeper:
+        serving = [name for name, serves in members.items() if serves and name not in lost]
+        return 2 * len(serving) > len(members) and not manager.etcd_problems.keys() - set(lost)
+    if manager.votes is None:
+        return False
+    left = manager.votes.present - len({*manager.connected, cluster.config.witness} & set(lost))
+    # Of two nodes without a witness, fencing decides.
+    return manager.quorum and (2 * left > manager.votes.expected or (manager.votes.expected, left) == (2, 1))
+
+
+def _commits_remain(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:
+    """Return whether the other standbys overlap every set of standbys that may have confirmed a commit."""
+    left = [node.member for node in _complete_standbys(cluster, primary) if node.name not in lost]
+    voters = tuple(
+        node.name
+        for node in cluster.others(primary.name)
+        if cluster.replica(node.name).synchronous or node.member.commits in (Commits.ALL, Commits.QUORUM)
+    )
+    return any(member.has_all_commits for member in left) or len(left) > len(voters) - Quorum(voters).size
+
+
+def _has_successor(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:
     if cluster.manager.paused or not cluster.manager.quorum:
         return False
-    if cannot_be_fenced(cluster, primary) or primary.vitals.would_fail(REJOIN):
-        return False
     return any(
-        node.member.promotable
+        node.name not in lost
+        and node.member.promotable
         and not node.vitals.would_fail(PROMOTION, REJOIN)
         # A standby that streams has been started since its failure. On a passive node nothing has been tried.
         and (cluster.capabilities.streaming or not node.member.failures)
-        for node in _complete_standbys(cluster, primary)
+        for node in _successors(cluster, primary)
     )
+
+
+def can_fail_over(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:
+    """Return whether a standby would be promoted with every commit, after the loss of the primary and these hosts."""
+    return _has_successor(cluster, primary, lost) and _commits_remain(cluster, primary, lost)
+
+
+def _against_election(cluster: ClusterState, primary: NodeState) -> str:
+    """Return why the standbys could not go on by themselves. The winner needs etcd, and a standby of its own."""
+    lost = {primary.name}
+    if not cluster.capabilities.election:
+        return ""
+    if len(standbys := remaining_standbys(cluster, primary, lost)) == 1:
+        return f"only {standbys[0].name} streams, and it would take no writes without a standby of its own"
+    if not keeps_quorum(cluster, lost):
+        return f"without {primary.name}, etcd could not elect another primary"
+    if not _commits_remain(cluster, primary, lost):
+        return "too few of the standbys that commits wait for have caught up"
+    return ""
+
+
+def is_redundant(cluster: ClusterState, primary: NodeState) -> bool:
+    """Return whether a standby could take over now, and the primary could then rejoin. A finding says why not."""
+    if cannot_be_fenced(cluster, primary) or primary.vitals.would_fail(REJOIN):
+        return False
+    return _has_successor(cluster, primary, ()) and not _against_election(cluster, primary)
 
 
 def _without_successor(cluster: ClusterState, primary: NodeState) -> str:
     """Return why no standby would be promoted; empty if one would, or if maintenance mode or quorum explains it."""
-    complete = [node.member for node in _complete_standbys(cluster, primary)]
+    complete = [node.member for node in _successors(cluster, primary)]
     if not any(member.priority for member in complete):
         protecting = [node.member for node in _protecting_standbys(cluster, primary)]
         if unknown := [member.name for member in protecting if member.commits is Commits.UNKNOWN]:
@@ -110,17 +176,42 @@ def _without_successor(cluster: ClusterState, primary: NodeState) -> str:
         if excluded := [member.name for member in protecting if not member.priority]:
             return f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
         return f"{primary.name} is the only node with the latest commits"
-    if cluster.manager.paused or not cluster.manager.quorum or any(member.promotable for member in complete):
+    if cluster.manager.paused or not cluster.manager.quorum:
         return ""
+    if any(member.promotable for member in complete):
+        return _against_election(cluster, primary)
     return f"{cluster.advice.manager} would not promote {' or '.join(member.name for member in complete)} now"
+
+
+def _zones(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
+    """Report that the primary has fallen back on its own zone, because no standby elsewhere keeps up."""
+    zones = cluster.config.zones
+    near = [node.name for node in cluster.others(primary.name) if zones.get(node.name) == zones.get(primary.name)]
+    awaited = [name for name in near if cluster.replica(name).synchronous]
+    if len(near) < len(cluster.nodes) - 1 and len(awaited) >= primary.replication.confirmations:
+        yield Finding(
+            Code.COMMITS_IN_ONE_ZONE,
+            f"commits wait only for {' and '.join(awaited)}, in the zone {zones.get(primary.name)} of the primary: "
+            "the loss of that zone would lose the latest ones",
+            "bring back a standby in another zone; commits wait for it once it has caught up",
+        )
 
 
 def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     """Report lost redundancy, and writes that are blocked for lack of a standby."""
+    if len(cluster.nodes) == 1 and cluster.capabilities.election:
+        message = f"NOT REDUNDANT: {primary.name} is the only node, so nothing takes over if it fails"
+        yield Finding(Code.SINGLE_NODE, message)
+        if primary.replication.synchronous and not primary.replication.replicas:
+            yield from _without_standby(cluster, primary)
+        return
     if not primary.unreachable and (cause := _without_successor(cluster, primary)):
         yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {cause}")
-    if _replicas_were_read(cluster, primary) and not _protecting_standbys(cluster, primary):
+    if not _replicas_were_read(cluster, primary):
+        return
+    if len(_protecting_standbys(cluster, primary)) < primary.replication.confirmations:
         yield from _without_standby(cluster, primary)
+    yield from _zones(cluster, primary)
 
 
 def more_senders(cluster: ClusterState) -> str:
@@ -157,7 +248,12 @@ def revise(cluster: ClusterState, findings: list[Finding]) -> list[Finding]:
 
 def _without_standby(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     name, strict = primary.name, cluster.config.mode is Mode.STRICT
-    if primary.member.hold_reason:
+    if cluster.capabilities.election:
+        if primary.replication.synchronous:
+            message = f"writes on {name} are blocked until enough standbys stream again to confirm its commits"
+            alone = cluster.config.play("failover", name)
+            yield Finding(Code.WRITES_BLOCKED, message, f"bring a standby back; or, to continue without one: {alone}")
+    elif primary.member.hold_reason:
         # The primary cannot know whether the lost standby has taken over.
         message = f"writes on {name} are blocked: {primary.member.hold_reason}"
         yield Finding(Code.WRITES_BLOCKED, message, cluster.config.last_resort(name))

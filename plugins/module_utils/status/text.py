@@ -56,6 +56,7 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     """Return the cells of a node, in the order of :data:`COLUMNS`."""
     replica, fencing = cluster.replica(node.name), check_of(cluster, node.name).verdict
     behind = (replica.lag_bytes or 0) + node.replication.replay_lag_bytes
+    instead = "lease" if cluster.capabilities.lease else "not needed" if cluster.capabilities.election else ""
     if cluster.follows:
         behind = node.site.lag_bytes or 0
         replica = Replica(node.name, None, node.site.phase, node.site.lag_bytes, node.site.lag_seconds)
@@ -67,7 +68,7 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
         node.data.lsn or "-",
         "-" if replica.lag_bytes is None else f"{rounded_size(behind)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
-        "lease" if cluster.capabilities.lease else "verified" if fencing is Value.SAFE else fencing.value,
+        instead or ("verified" if fencing is Value.SAFE else fencing.value),
     )
 
 
@@ -93,8 +94,18 @@ def disk_lines(cluster: ClusterState) -> list[str]:
     return [f"disk of {node.name}: {node.disk.summary}" for node in cluster.nodes if node.disk]
 
 
-def details(cluster: ClusterState) -> Iterator[str]:
-    """Describe the VIPs, the disks and the quorum."""
+def _survival(status: Status) -> Iterator[str]:
+    if survival := status.survival:
+        losses = {"any one node": survival.any_one_node}
+        losses |= {"any two nodes": survival.any_two_nodes} if len(status.cluster.nodes) > 2 else {}
+        losses |= {f"zone {zone}": survives for zone, survives in survival.zones.items()}
+        answers = (f"{loss}: {'yes' if survives else 'no'}" for loss, survives in losses.items())
+        yield f"would survive the loss of {'; of '.join(answers)}"
+
+
+def details(status: Status) -> Iterator[str]:
+    """Describe the VIPs, the disks, the quorum, and which losses the cluster would survive."""
+    cluster = status.cluster
     if cluster.follows:
         for node in (node for node in cluster.nodes if node.site.streaming):
             seconds = node.site.apply_delay_seconds
@@ -115,7 +126,8 @@ def details(cluster: ClusterState) -> Iterator[str]:
     votes, witness = cluster.manager.votes, cluster.config.witness or cluster.advice.witness
     counted = f"{votes.present} of {votes.expected} votes" if votes else "votes unknown"
     yield f"quorum: {'yes' if cluster.manager.quorum else 'NO'}, {counted}; witness: {witness}"
-    if cluster.config.mode is Mode.STRICT:
+    yield from _survival(status)
+    if cluster.config.mode is Mode.STRICT and not cluster.capabilities.election:
         yield "strict mode: writes are blocked while the standby is down; no commit is acknowledged without it"
 
 
@@ -126,9 +138,9 @@ def _commands(status: Status) -> Iterator[str]:
     if cluster.follows:
         yield f"{play('promote_cluster')} --check"
         return
-    if not cluster.capabilities.lease:
+    if cluster.capabilities.fences:
         yield play("fence_check")
-    if status.health is Health.OK:
+    if status.health is Health.OK and len(cluster.nodes) > 1:
         yield play("switchover")
     if cluster.restart_pending:
         yield play("rolling_restart")
@@ -150,7 +162,7 @@ def lines(status: Status) -> list[str]:
     out = [headline(status), *cause, "", *table([COLUMNS, *(row(cluster, node) for node in cluster.nodes)]), ""]
     if status.replicas:
         out += [*table([REPLICA_COLUMNS, *map(replica_row, status.replicas)]), ""]
-    out += details(cluster)
+    out += details(status)
     out += _section("Problems", problems(status.findings))
     out += _section("What to do", actions(status.findings))
     out += _section("Warnings", warnings(status.findings))

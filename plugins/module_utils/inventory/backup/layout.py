@@ -100,7 +100,7 @@ def backup_layout(
         "schedules": {job: backup[job] for job in jobs if backup[job] != NEVER},
         "directory": backup["path"] if name == keeper or backup["repository"] == "directory" else "",
         "settings": {
-            "standbys": streaming,
+            "standbys": streaming and len(topology["database"]) > 1,
             "processes": backup["processes"],
             "verify_directory": backup["verify_directory"],
             "queue_bytes": queue,

@@ -71,7 +71,8 @@ class ManagerView:
     def of(cls, report: ManagerReport, mode: Mode, **rest: Any) -> ManagerView:
         """Return the view of a cluster manager that runs, with the members and candidates of its report."""
         standbys = (one for one in report.members if not one.promoted)
-        candidates = [one.name for one in standbys if one.promotable and one.has_caught_up(mode)]
+        election = report.agent is not None and len(report.members) != 2
+        candidates = [one.name for one in standbys if one.promotable and one.has_caught_up(mode, election=election)]
         members = {one.name: _presence(one) for one in report.members}
         return cls(running=True, candidates=candidates if report.quorum else [], members=members, report=report, **rest)
 

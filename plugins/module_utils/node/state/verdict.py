@@ -12,8 +12,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...common.verdict import Value
-from ...model.advice import ADVICE
-from ...model.capabilities import CAPABILITIES
+from ...model.advice import advice_of
+from ...model.capabilities import capabilities_of
 from ...model.cluster import ClusterState, Evidence, FenceCheck, FenceReason, NodeState, Rejoin
 from ...model.codes import Code
 from ...model.config import ClusterConfig, Mode
@@ -118,15 +118,17 @@ def cluster_of(config: NodeConfig, state: Snapshot, obstacles: dict[str, list[di
         )
         for name in names
     )
-    capabilities = CAPABILITIES[config.stack]
+    capabilities = capabilities_of(config.stack, len(config.peers) or 2)
     expected = ClusterConfig(
         config.cluster,
         Mode(config.mode),
         fenced=frozenset(names if manager.fencing_enabled else ()),
         command=COMMAND,
         etcd=capabilities.agent and bool(manager.etcd),
+        zones=config.zones,
     )
-    return ClusterState(config.stack, capabilities, ADVICE[config.stack], expected, manager, nodes, (), _UNCOLLECTED)
+    advice = advice_of(config.stack, capabilities)
+    return ClusterState(config.stack, capabilities, advice, expected, manager, nodes, (), _UNCOLLECTED)
 
 
 def _published(finding: Finding) -> dict[str, str]:

@@ -63,7 +63,11 @@ def test_one_node_runs_the_scheduled_verification(candidates, standbys, chosen):
         ("", [], ""),
         # The synchronous standby may be taking over.
         ('"n2"', [], None),
-        ("FIRST 1 (n2)", ["n3"], None),
+        ("FIRST 1 (n2)", ["n3"], "pgha_n2, pgha_n3"),
+        # A new primary, whose predecessor has no slot yet.
+        ("ANY 1 (n3, n4)", ["n3"], "pgha_n2, pgha_n3"),
+        # The lost one has left the quorum.
+        ('"n3"', ["n3"], "pgha_n3"),
     ],
 )
 def test_logical_clients_wait_for_every_standby_that_could_take_over(tmp_path, names, streaming, slots):
@@ -71,11 +75,11 @@ def test_logical_clients_wait_for_every_standby_that_could_take_over(tmp_path, n
 
     def ask(statement):
         asked.append(statement)
-        return [(names, "pgha_old")]
+        return [(names, "pgha_n2", ["pgha_n2", "pgha_n3"])]
 
     service = ServiceView("primary", replicas=[{"name": one, "state": "streaming"} for one in streaming])
-    maintain_failover_slots(ask, service, ["n1", "n2", "n3"], tmp_path)
+    maintain_failover_slots(ask, service, ["n1", "n2", "n3", "n4"], tmp_path)
     assert [one.read_text() for one in tmp_path.iterdir()] == [f"synchronized_standby_slots = '{slots}'\n"] * (
         slots is not None
     )
-    assert ("SELECT pg_reload_conf()" in asked) == (slots is not None)
+    assert ("SELECT pg_reload_conf()" in asked) == (slots not in (None, "pgha_n2"))

@@ -32,6 +32,11 @@ def journal(role, phase):
     return {"journal": {"upgrade": upgrade, "role": role, "agent": False, "standbys": [], "slots": [], "phase": phase}}
 
 
+def test_a_single_node_need_not_be_redundant():
+    alone = {"n1": NodeFacts.of(nodes({"redundant": False, "streaming": []})["n1"])}
+    assert plan(alone, streaming=True, accepted=()).action == "upgrade"
+
+
 def test_each_node_gets_its_order():
     result = run_call("operations.upgrade.check", {"nodes": nodes()})
     assert {name: one["role"] for name, one in result["orders"].items()} == {"n1": "primary", "n2": "standby"}

@@ -6,11 +6,12 @@
 from dataclasses import asdict
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.advice import ADVICE
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 
 
 @pytest.mark.parametrize("name", STACKS)
 def test_advice_names_no_command_of_another_stack(name: str) -> None:
-    advice = str(asdict(STACKS[name].advice))
+    advice = str(asdict(ADVICE[name]))
     foreign = ("crm ", "stonith", "corosync", "pacemaker") if STACKS[name].capabilities.agent else ("pgha-agent",)
     assert not [word for word in foreign if word in advice]
