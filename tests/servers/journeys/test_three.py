@@ -8,8 +8,9 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, write_outage
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures import faults, sickness
 from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 on = pytest.mark.on
@@ -67,5 +68,118 @@ def test_the_loss_of_a_standby_costs_no_pause(cluster, application):
     must_wait_for_a_standby(cluster)
 
 
+@on(long=["three"])
+def test_the_standby_with_the_highest_priority_takes_over(cluster, application):
+    preferred = standbys_of(cluster, cluster.primary())[-1]
+    cluster.declare(
+        "priority", {"pgha_failover_priority": f"{{{{ 5 if inventory_hostname == '{preferred.name}' else 1 }}}}"}
+    )
+    steps.must_not_interrupt(application, "deploy")
+    assert cluster.status()["survives"] == {"any_one_node": True, "any_two_nodes": False, "zones": {}}
+    steps.must_survive_power_cut(application)
+    assert cluster.primary().name == preferred.name
+
+
+@on(long=["three"])
+def test_rolling_restart(cluster, application):
+    settings = {**application.variables["pgha_postgresql_settings"], "wal_level": "logical"}
+    cluster.playbooks.variables = {**cluster.playbooks.variables, "pgha_postgresql_settings": settings}
+    with application.step("rolling restart"):
+        cluster.playbooks.must("deploy")
+        cluster.playbooks.must("rolling_restart")
+    assert [cluster.must_sql(server, "SHOW wal_level") for server in cluster.servers()] == ["logical"] * 3
+
+
+@on(long=["three"])
+def test_a_logical_client_stays_behind_each_standby_and_outlasts_any_node(cluster, application):
+    def advances(server):
+        """A client gets a change only if the slot may advance that far."""
+        change = "SELECT pg_current_xact_id(), pg_log_standby_snapshot(); SET statement_timeout = '1s'"
+        advance = "SELECT pg_replication_slot_advance('feed', pg_current_wal_flush_lsn())"
+        return cluster.ask(server, f"{change}; {advance}").rc == 0
+
+    def copied(primary):
+        usable = "SELECT synced AND NOT temporary FROM pg_replication_slots WHERE slot_name = 'feed'"
+        return advances(primary) and all(cluster.sql(one, usable) == "t" for one in standbys_of(cluster, primary))
+
+    with application.step("a standby falls behind a logical client") as run:
+        cluster.must_sql(run.primary, "SELECT pg_create_logical_replication_slot('feed', 'pgoutput', failover => true)")
+        wait_until(lambda: copied(run.primary), 120, "both standbys have a copy of the slot")
+        with faults.slowed(run.standby, "1 bytes/second"):
+            assert not advances(run.primary)
+            wait_until(lambda: advances(run.primary), 90, "the slot no longer waits for the lost standby")
+    with application.step("power cut with a logical client") as run:
+        wait_until(lambda: copied(run.primary), 120, "both standbys have a copy of the slot")
+        with faults.power_cut(run.primary):
+            run.writes_return(steps.OUTAGE_SECONDS)
+            successor = cluster.primary()
+            assert cluster.must_sql(successor, "SHOW synchronized_standby_slots")
+            wait_until(lambda: advances(successor), 60, "the slot advances on the new primary")
+    cluster.must_sql(successor, "SELECT pg_drop_replication_slot('feed')")
+
+
+@on(long=["three"])
+def test_a_sick_primary_is_replaced(cluster, application):
+    before = cluster.primary()
+    sickness.must_survive(application, "postmaster stopped")
+    assert cluster.primary().name != before.name
+
+
+@on(long=["three"])
+def test_rebuild(application):
+    steps.must_rebuild_from_a_node(application)
+
+
+@on(long=["three"])
+def test_the_operator_promotes_the_last_node(cluster, application):
+    with application.step("loss of the majority") as run:
+        first, last = standbys_of(cluster, run.primary)
+        with faults.power_cut(first):
+            # From then on it has every commit, although it cannot prove that later.
+            alone = [f"{last.name} streaming sync"]
+            wait_until(lambda: cluster.standbys(run.primary) == alone, 90, "commits wait for the last standby")
+            assert not cluster.status()["redundant"]
+            with faults.power_cut(run.primary):
+                run.mark_fault()
+                wait_until(lambda: "no_quorum" in cluster.finding_codes(), 90, "status reports the lost majority")
+                order = {"pgha_target": last.name, "pgha_accept_loss": last.name}
+                assert "pgha_accept=node_down" in cluster.playbooks.run("failover", **order).output
+                run.assert_no_writes()
+                cluster.playbooks.must("failover", **order, pgha_accept="node_down")
+                run.writes_return(steps.OUTAGE_SECONDS)
+        wait_until(lambda: "rejoin_waiting" in cluster.finding_codes(), 120, "the former primary awaits the operator")
+        cluster.playbooks.must("rebuild_standby")
+    must_wait_for_a_standby(cluster)
+
+
+@on(long=["three"])
+def test_the_drill(cluster, tmp_path):
+    cluster.playbooks.must("drill", pgha_confirm=cluster.cluster_name, pgha_output_directory=str(tmp_path))
+    faults_run = report_in(tmp_path)["faults"]
+    moved = [one["fault"] for one in faults_run if one["primary_before"] != one["primary_after"]]
+    assert (len(faults_run), moved) == (6, ["switchover", "kill", "hang", "isolate_primary"])
+
+
+@on(long=["three"])
+def test_reboots(application):
+    steps.must_reboot(application)
+
+
+@on(long=["three"])
+def test_backup(application):
+    steps.must_not_interrupt(application, "backup", pgha_backup_type="full")
+
+
 def test_nothing_is_lost_or_damaged(application):
     application.must_be_intact()
+
+
+@on(long=["three"])
+def test_restore(cluster, application):
+    steps.must_restore(application)
+    must_wait_for_a_standby(cluster)
+
+
+@on(long=["three"])
+def test_removal(application):
+    steps.must_remove_cluster(application)

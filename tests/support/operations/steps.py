@@ -261,10 +261,11 @@ def must_not_interrupt(application: Application, playbook: str, **variables: obj
 
 
 def must_reboot(application: Application) -> None:
-    """Reboot every host with the playbook: the standby, the former primary, the witness."""
+    """Reboot every host with the playbook: the standbys, the former primary, the other hosts."""
     with application.step("reboot") as run, rebooting(run.cluster.lab) as order:
         run.cluster.playbooks.must("rolling_restart", pgha_restart="reboot")
-    assert order == [run.standby.name, run.primary.name, *(server.name for server in list(run.cluster.lab)[2:])]
+    nodes = sorted(run.cluster.database, key=lambda name: name == run.primary.name)
+    assert order == [*nodes, *(server.name for server in run.cluster.lab if server.name not in nodes)]
 
 
 def must_restore(application: Application) -> None:
