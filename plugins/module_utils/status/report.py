@@ -53,16 +53,16 @@ class Status:
     cause: Finding | None = None
     replicas: tuple[ReplicaView, ...] = ()
 
+    @property
+    def survival(self) -> Survival | None:
+        """Which losses the cluster would survive now; None if that is not known."""
+        return survival_of(self.cluster, self.primary)
+
 
 def with_replicas(status: Status, replicas: Sequence[ReplicaView]) -> Status:
     """Add the read replicas. The verdict is already made, so none can change it."""
     findings = (finding for replica in replicas for finding in replica.findings())
     return replace(status, replicas=tuple(replicas), findings=(*status.findings, *findings))
-
-    @property
-    def survival(self) -> Survival | None:
-        """Which losses the cluster would survive now; None if that is not known."""
-        return survival_of(self.cluster, self.primary)
 
 
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
