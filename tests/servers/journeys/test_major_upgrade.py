@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_vote with backups goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
+"""example_vote or example_three goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.setups import OLD_PACKAGES
 
-pytestmark = pytest.mark.on("major_upgrade")
+pytestmark = pytest.mark.on("major_upgrade", "three_major")
 SLOW_STOP = """
 [Service]
 ExecStop=
@@ -67,7 +67,7 @@ def test_upgrade(cluster, application):
     assert (
         "public.spellings_once in" in output and "public.spellings_search in" in output and "NOT REBUILT" not in output
     )
-    for node in (run.primary, run.standby):
+    for node in cluster.servers():
         wait_until(lambda node=node: application.ask(INVALID, node) == "0", 60, "every index is valid")
     application.ask("DROP TABLE public.spellings")
     assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output

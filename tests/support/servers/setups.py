@@ -283,6 +283,7 @@ _OTHERS = {
     "replicas": Setup(Example("cloud", additions=(_REPLICAS, _HAPROXY_ON_WITNESS), variables={"pgha_firewall": True})),
     "replicas_patroni": Setup(Example("patroni", additions=(_REPLICAS, _HAPROXY_ON_WITNESS))),
     "three_partitions": Setup(Example("three", additions=(_VIPS_AND_BACKUPS,))),
+    "three_major": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,), bare=True), untidy=True),
 }
 
 
