@@ -208,5 +208,24 @@
         __pgha_proxies: "{{ pgha_config.local_proxies | reject('eq', 'haproxy') }}"
       when: pgha_config.local_proxies | length > 0
 
+- name: Update the replicas one at a time
+  hosts: "{{ __pgha_replicas }}"
+  serial: 1
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Skip it unless PostgreSQL is to be updated
+      ansible.builtin.meta: end_host
+      when: pgha_config.restart not in ['updates', 'os_updates']
+
+    - name: Reach the replica
+      ansible.builtin.import_tasks: tasks/reach_replica.yml
+
+    - name: Update PostgreSQL
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_replica
+        tasks_from: update
+
 - name: Show the status
   ansible.builtin.import_playbook: private/_status.yml

@@ -15,7 +15,7 @@ from ..common.deploy.certificates import pem_certificates
 from ..common.errors import UNCHANGED, PghaError
 from ..common.unknown import Unknown
 from ..inventory.postgresql.certificates import is_key_of, is_ours
-from ..stacks.installed import AUTHORITY, Installed
+from ..stacks.installed import AUTHORITY, REPLICA_OF, Installed
 from ..storage.drbd import exposure
 
 PASSWORDS = ("replication_password", "rewind_password", "monitor_password")
@@ -65,6 +65,11 @@ def refuse_another_identity(hosts: Hosts, wanted: Mapping[str, str]) -> None:
     :param wanted: the inventory's values of the variables in ``Installed.identity``.
     """
     for name, host in hosts.items():
+        if cluster := host.identity.get(REPLICA_OF):
+            raise PghaError(
+                f"{name} is in pgha_database, but is a read replica of {cluster}.",
+                next_step=f"put it back in pgha_replica and run remove_replica.yml, before you add it. {UNCHANGED}",
+            )
         for variable, value in wanted.items():
             if (found := host.identity.get(variable, value)) != value:
                 raise PghaError(

@@ -54,8 +54,8 @@ def source_for(config: ReplicaConfig, answers: Sequence[Answer]) -> Answer:
         raise PghaError(f"Not exactly one node is the primary ({'; '.join(one.summary for one in answers)}).")
     if control and control.system_identifier != primary.system_identifier:
         raise PghaError(
-            f"{config.data} holds another database than {primary.host}, and is not replaced.",
-            next_step="run `systemctl stop pgha-replica pgha-standby`, move that directory aside, and deploy",
+            f"{config.data} holds another database than {primary.host}, and is not replaced. After a major upgrade, "
+            "run deploy.yml; otherwise first run `systemctl stop pgha-replica pgha-standby`, and move it aside."
         )
     # Without standby.signal, its last timeline may be one that it has begun itself.
     if control and (config.data / "standby.signal").exists() and any(one.error for one in answers):

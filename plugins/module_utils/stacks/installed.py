@@ -23,6 +23,9 @@ from ..storage.drbd import exposure
 AUTHORITY = "tls_ca_certificate"
 _AGENT = "etc/pgha/agent.json"
 _NODE = "etc/pgha/node.json"
+_REPLICA = "etc/pgha/replica.json"
+REPLICA_OF = "replica_of"
+"""The only key in the identity of a host that the inventory lists as a node, but that is a read replica."""
 BACKUP_KEYS = {"": "backup_key", SECOND: "second_backup_key"}
 """The secret of each repository, by the suffix of its stanza."""
 
@@ -106,6 +109,8 @@ class Host:
         return {"pgha_stack": "patroni"} if (self.root / "var/lib/pgha/patroni/verified").exists() else {}
 
     def _identity(self) -> dict[str, str]:
+        if replica := self._json(_REPLICA):
+            return {REPLICA_OF: str(replica.get("cluster"))}
         inferred, node = self._managed_as(), self._json(_NODE)
         # A first deploy that has failed before the cluster manager started has fixed nothing yet.
         if not inferred and not (self.root / f"var/lib/pgha-deploy-{node.get('cluster')}.json").exists():
