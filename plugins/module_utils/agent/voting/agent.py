@@ -24,7 +24,7 @@ from ...common.system.vips import InterfaceVips
 from ...ocf.node import Node
 from ...postgres.local.processes import ExitWatcher
 from ...quorum import decide, ledger
-from ...quorum.model import Data, Ledger, Membership, Observation, Postgres, Record, Report
+from ...quorum.model import Data, Ledger, Membership, Observation, Postgres, Record, Report, Sender
 from ...runtime import reserve, site_state
 from ...runtime.journal import ERROR
 from ...runtime.loop import Worker
@@ -188,7 +188,7 @@ class Agent:
             cause = cause or conduct.why_primary_must_stop(
                 view, self.clock() - max(self.key.answered_at, self.started_at)
             )
-            cause = cause or ("its data is not verified" if self.standing.is_out else "")
+            cause = cause or ("its data is not verified" if self.standing.is_out and o.config.term else "")
         if cause and self._node.postmaster and self.server.processes.includes(self._node.postmaster):
             if cause != self._stopping:
                 self._stopping = cause
@@ -339,7 +339,19 @@ class Agent:
             self._state = o.own.postgres.value
         else:
             self._state = "unknown" if status == "ready" and o.own.postgres is not Postgres.UNMANAGED else "starting"
-        return replace(o, ledger=current)
+        return replace(o, ledger=current, senders={**o.senders, **self._without_vote(o, fresh, now)})
+
+    def _without_vote(self, o: Observation, fresh: dict[str, Beat], now: float) -> dict[str, Sender]:
+        """A standby whose agent is silent or paused would block a failover, so it counts as stalled."""
+        absent = {
+            name: self._durations.track(f"absent {name}", name not in fresh or fresh[name].paused, now)
+            for name in self.server.settings.peers
+        }
+        limit = 2 * self.config.timing.sync_standby_timeout
+        late = [name for name in o.senders if absent[name] > limit]
+        # The last one that streams still confirms commits.
+        others = any(sender.flushed is not None for name, sender in o.senders.items() if name not in late)
+        return {name: Sender(stalled_for=absent[name]) for name in late if others}
 
     def _next_record(self, o: Observation) -> Record:
         standing = self.standing.record

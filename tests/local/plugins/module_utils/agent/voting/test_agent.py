@@ -25,7 +25,7 @@ from ansible_collections.pgha.cluster.tests.support.local.postgres import local_
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ADDRESSES = {"a": "127.0.0.11", "b": "127.0.0.12", "c": "127.0.0.13"}
-TOLERANCE = 3.0
+TOLERANCE = 2.0
 
 
 class Three:
@@ -164,7 +164,7 @@ def test_a_switchover_goes_to_the_named_node_and_a_failover_by_priority(three):
     assert (three.ask("b", "status")["role"], three.ask("b", "status")["write"]) == ("out", False)
 
 
-def test_a_returning_standby_replaces_the_only_one_but_is_not_promoted_without_its_commits(three):
+def test_a_standby_that_returns_alone_is_not_promoted(three):
     three.deploy()
     three.power_off("b")
     three.until_it_leads("a", '"c"')
@@ -183,6 +183,28 @@ def test_a_returning_standby_replaces_the_only_one_but_is_not_promoted_without_i
     three.until(lambda: any(three.ask(name, "status")["redundant"] for name in "ac"), "it is redundant")
     (primary,) = (name for name in ADDRESSES if three.ask(name, "status")["write"])
     assert three.servers[primary].sql("INSERT INTO t VALUES (2)", "SELECT count(*) FROM t") == "2"
+
+
+def test_a_standby_without_its_agent_leaves_the_quorum_so_that_the_other_can_take_over(three):
+    three.deploy()
+    three.stop("c")
+    three.until_it_leads("a", '"b"')
+
+    three.servers["a"].sql("INSERT INTO t VALUES (1)")
+    three.power_off("a")
+    three.until(lambda: three.ask("b", "status")["write"], "b is promoted")
+
+    assert three.servers["b"].sql("SELECT count(*) FROM t", "SHOW synchronous_standby_names").split() == ["1", '"a"']
+
+
+def test_a_database_that_is_about_to_be_adopted_keeps_running(three):
+    three.launch("a")
+    started = three.servers["a"].sql("SELECT pg_postmaster_start_time()")
+
+    three.start("a")
+    three.until(lambda: three.ask("a", "status")["up_seconds"] > 1.5, "the agent has polled it several times")
+
+    assert three.servers["a"].sql("SELECT pg_postmaster_start_time()") == started
 
 
 def test_the_primary_of_a_pair_goes_on_in_the_election_without_a_restart(three):
