@@ -32,19 +32,24 @@ from ansible_collections.pgha.cluster.tests.support.servers import health, users
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 on = pytest.mark.on
-pytestmark = on("vote", "cloud", "keepalived", "patroni", "drbd", "three_nodes", "patroni_etcd")
-MAX_REMOTE_CALLS = 121
-"""Each of the two databases costs one."""
+pytestmark = on("pacemaker", "vote", "cloud", "keepalived", "patroni", "drbd", "three_nodes", "patroni_etcd")
+MAX_REMOTE_CALLS = {"vote": 121, "pacemaker": 81}
+"""Each database costs one."""
 RECORD = "/var/lib/pgha-agent/record.json"
 
 
-@on("vote")
+@on("vote", "pacemaker")
 def test_the_deploy_needs_few_remote_calls(cluster, application, monkeypatch):
     calls = RemoteCalls(cluster.work)
     for name, value in calls.environment.items():
         monkeypatch.setenv(name, value)
     must_deploy_and_start(application)
-    calls.must_not_exceed(MAX_REMOTE_CALLS)
+    calls.must_not_exceed(MAX_REMOTE_CALLS[cluster.stack.name])
+
+
+@on("pacemaker")
+def test_the_login_through_the_vip_is_tried(cluster):
+    proxy_faults.must_log_in_through_the_vip(cluster)
 
 
 @on("keepalived")
@@ -150,7 +155,7 @@ def test_an_inherited_transaction_mode_is_refused_and_ends_with_a_restart(cluste
     assert [proxy.must(process) == was for proxy, was in zip(proxies, before, strict=True)] == [True, False]
 
 
-@on("cloud", "keepalived", "patroni", "drbd", "three_nodes", "patroni_etcd", long=["vote"])
+@on("pacemaker", "cloud", "keepalived", "patroni", "drbd", "three_nodes", "patroni_etcd", long=["vote"])
 def test_switchover(application):
     steps.must_switch_over(application)
 
@@ -160,7 +165,7 @@ def test_switchover_from_a_node_behind_pgbouncer(cluster, application):
     steps.must_switch_over_from_a_node(application, cluster.lab["proxy1"])
 
 
-@on("drbd", long=["keepalived", "patroni"])
+@on("drbd", long=["keepalived", "patroni", "pacemaker"])
 def test_switchover_from_a_node(application):
     steps.must_switch_over_from_a_node(application)
 
@@ -277,6 +282,13 @@ def test_the_drill_loses_each_node_without_a_fence_device(cluster, tmp_path):
         "isolate_standby": False,
         "isolate_primary": True,
     }
+
+
+@on(long=["pacemaker"])
+def test_the_drill_powers_each_node_off(cluster, application, tmp_path):
+    with application.step("drill"):
+        cluster.playbooks.must("drill", pgha_confirm=cluster.cluster_name, pgha_output_directory=str(tmp_path))
+    assert [fault["rpo_commits"] for fault in report_in(tmp_path)["faults"]] == [0] * 6
 
 
 @on("patroni_etcd")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands of the tutorial, word for word, and then what every stack must do.
 
-Only the addresses and the secrets of example_minimal change. Ansible has its default configuration, runs the installed
+Only the addresses and the secrets of example_three change. Ansible has its default configuration, runs the installed
 archive, and logs in as a user with sudo.
 """
 
@@ -13,15 +13,14 @@ import secrets
 import shlex
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.failures import proxy_faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
 from ansible_collections.pgha.cluster.tests.support.operations.terminal import type_into_a_shell
 from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
-pytestmark = pytest.mark.on("pacemaker")
-MAX_REMOTE_CALLS = 81
+pytestmark = pytest.mark.on("tutorial")
+MAX_REMOTE_CALLS = 160
 VAULT_PASSWORD = secrets.token_hex(8)
 
 
@@ -92,7 +91,6 @@ def test_the_tutorial_installs_and_deploys(cluster, application, home):
         assert line.strip() in ("...", *map(str.strip, output.splitlines())), line
     application.must_have_status_ok()
     calls.must_not_exceed(MAX_REMOTE_CALLS)
-    proxy_faults.must_log_in_through_the_vip(cluster)
 
 
 def test_the_application_moves_in(cluster, application, home):
@@ -121,11 +119,6 @@ def test_switchover(cluster, application, home):
     with application.step("switchover") as run:
         typed(cluster, home, 6)
         assert cluster.primary().name != run.primary.name
-
-
-@pytest.mark.on(long=["pacemaker"])
-def test_switchover_from_a_node(application):
-    steps.must_switch_over_from_a_node(application)
 
 
 def test_power_cut_and_rejoin(application):

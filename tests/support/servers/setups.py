@@ -284,6 +284,7 @@ _OTHERS = {
     "replicas_patroni": Setup(Example("patroni", additions=(_REPLICAS, _HAPROXY_ON_WITNESS))),
     "three_partitions": Setup(Example("three", additions=(_VIPS_AND_BACKUPS,))),
     "three_major": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,), bare=True), untidy=True),
+    "tutorial": Setup(Example("three", bare=True)),
 }
 
 
