@@ -19,4 +19,5 @@
         # The cluster's hosts, and infrastructure such as a SAN.
         lab_servers: >-
           {{ hostvars | pgha.lab.lab_servers((groups['pgha_database'] + groups['pgha_vote'] | default([])
-          + groups['pgha_proxy'] | default([]) + groups['pgha_backup'] | default([]) + groups['lab_storage'] | default([])) | unique) }}
+          + groups['pgha_proxy'] | default([]) + groups['pgha_backup'] | default([]) + groups['pgha_replica'] | default([])
+          + groups['lab_storage'] | default([])) | unique) }}

@@ -76,7 +76,8 @@ def variables() -> Iterator[str]:
     """Describe every variable in the schema."""
     yield "# Variables"
     yield (
-        "The nodes belong to the inventory group `pgha_database`, and the witness to `pgha_vote`. An unknown `pgha_*` "
+        "The nodes belong to the inventory group `pgha_database`, the witness to `pgha_vote`, and read replicas to "
+        "`pgha_replica`. An unknown `pgha_*` "
         "variable is refused. See also the [accepted spellings](../inventory.md)."
     )
     for scope, title, where in (
