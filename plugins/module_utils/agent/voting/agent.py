@@ -91,7 +91,7 @@ class Agent:
         self._seen: object = None
         self._present, self._failures = set[str](), dict[str, str]()
         self._state = self._successor = self._stopping = ""
-        self._yielded = self._restarting = self.ending = False
+        self._yielded = self._restarting = self._released = self.ending = False
         self.started_at = self.stepped_at = self._changed_at = clock()
         self._led_at = self._next_job_at = -math.inf
         self.view: View | None = None
@@ -139,6 +139,7 @@ class Agent:
             serves = self._state in ("primary", "unknown") and o.own.postgres is Postgres.PRIMARY
             able = self._probes.sound and not (paused or failure or self.error or self.standing.is_out or self.ending)
             stands = conduct.is_eligible(o) and self.key.decides and not self.candidacy.rests(self.clock())
+            stands = stands and not self._released
             own = Beat(
                 o.own,
                 standing.role.value,
@@ -379,9 +380,11 @@ class Agent:
     def _step(self) -> None:
         reading, now = self.key.reading, self.clock()
         current = reading.ledger if reading else None
-        if paused := self.pause.on:
+        # While it hands over to another site, the primary may stop minutes before a standby does.
+        paused, self._released = self.pause.on, site_state.read().phase.forbids_start
+        if paused or self._released:
             self.candidacy.end()
-        else:
+        if not paused:
             self.server.remove_lock_if_clean()
         self.candidacy.begins(current, now)
         o = self._observe(current, now)

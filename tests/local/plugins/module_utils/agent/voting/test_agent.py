@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting import d
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting.agent import Agent
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Commits
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime import site_state
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.sd_notify import SystemdNotifier
 from ansible_collections.pgha.cluster.tests.support.local import etcd
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
@@ -205,6 +206,16 @@ def test_a_database_that_is_about_to_be_adopted_keeps_running(three):
     three.until(lambda: three.ask("a", "status")["up_seconds"] > 1.5, "the agent has polled it several times")
 
     assert three.servers["a"].sql("SELECT pg_postmaster_start_time()") == started
+
+
+def test_nodes_that_hand_over_to_another_site_elect_no_primary(three, tmp_path, monkeypatch):
+    three.deploy()
+    monkeypatch.setattr(site_state, "DIRECTORY", tmp_path)
+    site_state.write(site_state.SiteState(site_state.Phase.RELEASING))
+    three.until(lambda: not any(three.ask(name, "status")["redundant"] for name in ADDRESSES), "no node would stand")
+    three.servers["a"].kill()
+    three.until(lambda: three.ask("c", "status")["decision"]["reason"] == "no_majority", "c has given a up")
+    assert [three.servers[name].sql("SELECT pg_is_in_recovery()") for name in "bc"] == ["t", "t"]
 
 
 def test_the_primary_of_a_pair_goes_on_in_the_election_without_a_restart(three):
