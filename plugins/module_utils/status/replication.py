@@ -116,15 +116,21 @@ def keeps_quorum(cluster: ClusterState, lost: Collection[str]) -> bool:
     return manager.quorum and (2 * left > manager.votes.expected or (manager.votes.expected, left) == (2, 1))
 
 
-def _commits_remain(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:
-    """Return whether the other standbys overlap every set of standbys that may have confirmed a commit."""
-    left = [node.member for node in _complete_standbys(cluster, primary) if node.name not in lost]
-    voters = tuple(
+def voters_of(cluster: ClusterState, primary: NodeState) -> Quorum:
+    """Return the standbys that commits wait for, by the primary's account or the cluster manager's."""
+    names = tuple(
         node.name
         for node in cluster.others(primary.name)
         if cluster.replica(node.name).synchronous or node.member.commits in (Commits.ALL, Commits.QUORUM)
     )
-    return any(member.has_all_commits for member in left) or len(left) > len(voters) - Quorum(voters).size
+    return Quorum(names)
+
+
+def _commits_remain(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:
+    """Return whether the other standbys overlap every set of standbys that may have confirmed a commit."""
+    left = [node.member for node in _complete_standbys(cluster, primary) if node.name not in lost]
+    quorum = voters_of(cluster, primary)
+    return any(member.has_all_commits for member in left) or len(left) > len(quorum.voters) - quorum.size
 
 
 def _has_successor(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -> bool:

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from .fencing import cannot_be_fenced
-from .replication import can_fail_over, keeps_quorum, remaining_standbys
+from .replication import can_fail_over, keeps_quorum, remaining_standbys, voters_of
 
 
 @dataclass(frozen=True)
@@ -35,6 +35,10 @@ def survives(cluster: ClusterState, primary: NodeState, lost: Collection[str]) -
     if not keeps_quorum(cluster, lost):
         return False
     mode, standbys = cluster.config.mode, remaining_standbys(cluster, primary, lost)
+    size, left = voters_of(cluster, primary).size, len(standbys) - (primary.name in lost)
+    if cluster.capabilities.corosync and size > 1 and left < size:
+        # Without etcd, a quorum shrinks only with the consent of as many standbys as confirm a commit.
+        return False
     if primary.name not in lost and standbys:
         return True
     if any(cannot_be_fenced(cluster, node) for node in cluster.nodes if node.name in lost):

@@ -6,6 +6,8 @@
 from dataclasses import replace
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.capabilities import CAPABILITIES
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Votes
 from ansible_collections.pgha.cluster.plugins.module_utils.status import text
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
@@ -108,6 +110,14 @@ def test_a_pair_needs_its_witness_and_must_be_allowed_to_continue_alone(mode, pr
     view = crm(votes={"expected": 3, "total": present})
     found = status([primary("n1", crm=view), standby("n2", view)], replace(EXPECTED, mode=mode))
     assert found["survives"] == {"any_one_node": survives, "any_two_nodes": False, "zones": {}}
+
+
+@pytest.mark.parametrize(("layout", "two"), [("Pqqq", False), ("Pqqqq", True)])
+def test_under_pacemaker_two_standbys_must_be_left_to_shrink_a_quorum_of_two(layout, two):
+    state = cluster(layout)
+    manager = replace(state.manager, etcd={}, votes=Votes(5, 5))
+    found = assess(replace(state, capabilities=CAPABILITIES["pacemaker"], manager=manager)).survival
+    assert (found.any_one_node, found.any_two_nodes) == (True, two)
 
 
 def test_nothing_is_claimed_about_a_primary_that_was_not_read():
