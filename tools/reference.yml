@@ -4,6 +4,10 @@
 # tests/meta/test_docs.py checks that the code mentions each file.
 ports:
   - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, proxies, `pgha_client_networks`, the nodes of the other site"}
+  - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: replicas}
+  - {port: TCP, role: postgresql, variable: postgresql_port, to: replicas, from: "proxies, `pgha_client_networks`"}
+  - {port: TCP, variable: pgha_health_port, to: replicas, from: "proxies, `pgha_client_networks`, `pgha_monitors`"}
+  - {port: TCP, variable: pgha_replica_port, to: proxies, from: "`pgha_client_networks`"}
   - {port: TCP, variable: pgha_control_port, to: nodes, from: nodes}
   - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, proxies, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
   - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: "the cluster's hosts, `pgha_monitors`"}
@@ -45,6 +49,8 @@ files:
   /etc/pgha/patroni: Patroni's certificate (`patroni`)
   /etc/pgha/agent: the client certificate of `pgha-agent` for etcd
   /etc/pgha/etcd/<cluster>/etcdctl.env: the environment for `etcdctl`, beside etcd's certificate
+  /etc/pgha/replica.json: the settings of `pgha-replica`, on a read replica
+  /var/lib/pgha-replica: the `postgresql.conf` of a read replica, and the outcome of its last rebuild
   /etc/pgha/site.json: the settings of `pgha-site`; the credentials for a foreign source are in `/etc/pgha/site`
   /var/lib/pgha-site: whether the node belongs to a standby cluster, and the `postgresql.conf` of its PostgreSQL then
   /var/lib/pgha-etcd-<cluster>: etcd's data

@@ -21,3 +21,5 @@
     - name: Install the replica
       ansible.builtin.include_role:
         name: pgha.cluster.common_replica
+      vars:
+        __common_replica_has_no_source: "{{ __pgha_follows }}"

@@ -30,6 +30,7 @@
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Ask the replica
+      any_errors_fatal: false
       block:
         - name: Read the status of the replica
           pgha.cluster._node:

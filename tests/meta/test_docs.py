@@ -75,6 +75,8 @@ def test_variables_in_the_manual_exist() -> None:
         "verifier",
         "move",
         "move_rows",
+        "replica",
+        "_replica_",
     }
     series = {*metrics.GAUGES, metrics.FRESH[0], metrics.EVENTS[0]}
     unknown = [

@@ -25,6 +25,7 @@ EXCEPTIONS = {
     "Run the drill",
     # The other nodes are still changed, and the run fails in the end.
     "Pause or resume failover",
+    "Set up the replicas",
     "Remove the rest from the nodes",
 }
 

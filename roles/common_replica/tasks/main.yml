@@ -84,4 +84,4 @@
 - name: Wait until the replica streams
   pgha.cluster._node:
     call: replica.calls.follow
-  when: not __pgha_follows | default(false)
+  when: not __common_replica_has_no_source | default(false)
