@@ -49,10 +49,10 @@ def doubt(record: Record) -> str:
 def may_run(o: Observation) -> bool:
     """Return whether PostgreSQL may run as a standby.
 
-    With etcd, a node that is locked out may do so during an election: it streams from no primary then, and can be the
-    last one with some commits.
+    With etcd, a node that is locked out may do so while it hears other nodes, but no primary to rewind it from. It can
+    be the last one with some commits, and its lock keeps it from following any primary.
     """
-    needed = o.policy.etcd and is_bound_by_vote(o) and o.record.data is Data.COMPLETE
+    needed = o.policy.etcd and bool(o.others) and not o.primary_runs and o.record.data is Data.COMPLETE
     return needed or not is_locked_out(o.record, o.name, locked=o.locked)
 
 

@@ -78,10 +78,8 @@ def comparable_position(o: Observation, other: Report) -> tuple[int, int] | None
 
 
 def is_covered(o: Observation, voter: Report) -> bool:
-    """Return whether this node has all of a voter's WAL. With etcd, what the last primary began without is left out."""
-    config, mine, theirs = o.config, o.own.position, comparable_position(o, voter)
-    if o.policy.etcd and config.start and theirs is not None and theirs[0] < config.term:
-        theirs = min(theirs, (config.parent, config.start))
+    """Return whether this node has all of a voter's WAL."""
+    mine, theirs = o.own.position, comparable_position(o, voter)
     return mine is not None and theirs is not None and theirs <= mine
 
 
@@ -99,6 +97,14 @@ def donor(o: Observation) -> str:
     return max(ahead, key=lambda one: one.end or 0).name if ahead else ""
 
 
+def _in_other_zones(o: Observation, first: Quorum) -> tuple[Quorum, ...]:
+    """Return a quorum of the running standbys in other zones, if this node's own zone could satisfy the first one."""
+    near = {name for name in o.policy.nodes if o.policy.share_zone(o.name, name)}
+    running = (one.name for one in o.others.values() if one.postgres is Postgres.STANDBY and is_admitted(o.config, one))
+    far = tuple(sorted(set(running) - near))
+    return (Quorum(far, waits=True),) if far and len(near.intersection(first.voters)) >= max(first.size, 1) else ()
+
+
 def first_quorums(o: Observation) -> tuple[Quorum, ...]:
     """Return the quorums with which this node would begin its term: those that elect it, with the roles exchanged."""
     config = o.config
@@ -107,11 +113,11 @@ def first_quorums(o: Observation) -> tuple[Quorum, ...]:
     # Every election includes the only standby, so its own record keeps the others from winning one.
     if [quorum.voters for quorum in config.quorums] == [(o.name,)] and o.policy.mode != "strict":
         return (ALONE,)
-    exchanged = (
+    exchanged = tuple(
         Quorum(tuple(sorted({config.primary, *quorum.voters} - {o.name})), quorum.waits or o.policy.etcd)
         for quorum in config.quorums
     )
-    return tuple(exchanged)
+    return (*_in_other_zones(o, exchanged[0]), *exchanged)
 
 
 def _without_unaware_standbys(o: Observation, electors: AbstractSet[str]) -> tuple[Quorum, ...]:

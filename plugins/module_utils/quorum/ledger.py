@@ -22,12 +22,11 @@ def claim(o: Observation) -> Ledger | None:
 
 def registration(o: Observation) -> Ledger | None:
     """Register a candidate's win or a primary's configuration; None if etcd has it, or the term has ended."""
-    won = election.result(o)
-    config, ledger = won or o.config, o.ledger
+    config, ledger = election.result(o) or o.config, o.ledger
     if ledger is None or config.primary != o.name or o.record.data is not Data.COMPLETE:
         return None
-    # A forced term has no claim. A win without one is from before the key was wiped, and the primary has moved on.
-    holds = (ledger.term < config.term and not won) or (ledger.term, ledger.candidate) == (config.term, o.name)
+    # A forced term has no claim.
+    holds = ledger.term < config.term or (ledger.term, ledger.candidate) == (config.term, o.name)
     return Ledger(config.term, o.name, config) if holds and config.version > ledger.config.version else None
 
 
