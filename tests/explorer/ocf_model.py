@@ -9,7 +9,7 @@ import itertools
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Policy, Record
@@ -64,7 +64,7 @@ class Bounds:
     delays: int = 0
     slow: str = "abcde"
     interleaved: bool = False
-    kinds: tuple[Fault, ...] = FAULTS
+    kinds: tuple[enum.StrEnum, ...] = FAULTS
     in_order: bool = False
     repairs: float = math.inf
 
@@ -76,6 +76,7 @@ class World(NamedTuple):
     :ivar story: the faults so far; None once there are too many for writes to have to resume.
     :ivar stalled: has not streamed for longer than the tolerance.
     :ivar copying: lacks WAL that the primary had when this node was cloned or rewound.
+    :ivar etcd: what only the model with etcd has.
     """
 
     nodes: tuple[Node, ...]
@@ -96,6 +97,11 @@ class World(NamedTuple):
     late_polls: str = ""
     late_reloads: str = ""
     late_reports: str = ""
+    etcd: Any = None
+
+    def node(self, name: str) -> Node:
+        """Return a node."""
+        return self.nodes[ord(name) - ord("a")]
 
     def put(self, node: Node) -> World:
         """Replace a node."""
@@ -122,7 +128,8 @@ class World(NamedTuple):
     def connects(self, node: Node, source: Node) -> bool:
         """Return whether a replication connection works."""
         cut = self.isolated + self.unlinked
-        return source.postgres is not STOPPED and node.name not in cut and source.name not in cut
+        parted = self.etcd and self.etcd.parts(node.name, source.name)
+        return source.postgres is not STOPPED and node.name not in cut and source.name not in cut and not parted
 
     def streams(self, node: Node, source: Node) -> bool:
         """Return whether WAL can flow. PostgreSQL refuses a standby that has diverged."""
@@ -225,8 +232,13 @@ class Cluster:
         holds = self.policy.uses_lease and node.postgres is STANDBY and not node.lapsed
         return holds and not self._is_quorate(world, node)
 
+    def _heard(self, world: World, node: Node) -> list[Node]:
+        return world.partition(node)
+
     def _inputs(self, world: World, node: Node) -> Inputs:
-        reports = tuple([other.report for other in world.partition(node) if other.name != node.name and other.report])
+        reports = tuple(
+            [other.report for other in self._heard(world, node) if other.name != node.name and other.report]
+        )
         if node.postgres is not PRIMARY:
             primaries = [(other.name, other.wal) for other in world.primaries() if world.connects(node, other)]
             return Inputs(reports, primaries=tuple(primaries))
@@ -239,10 +251,13 @@ class Cluster:
         ]
         return Inputs(reports, self._membership(world, node), tuple(senders))
 
+    def _guards_of(self, world: World, name: str) -> Guards:
+        return self.guards
+
     def _polled(self, world: World, node: Node) -> Node:
         if node.lapsed and self._is_quorate(world, node):
             node = node._replace(lapsed=False, token=node.token and self._new_token(world, node))
-        after = self.guards.poll(node, self._inputs(world, node))
+        after = self._guards_of(world, node.name).poll(node, self._inputs(world, node))
         if node.name in world.unwritable and after.record != node.record:
             return node
         return after._replace(report=node.report) if node.name in world.late_reports else after
@@ -292,7 +307,7 @@ class Cluster:
     def _is_awaited(self, node: Node, source: Node) -> bool:
         return source.postgres is PRIMARY and node.name in self.records[source.record].enforced.voters
 
-    def _pacemaker(self, world: World, node: Node) -> Iterator[Step[World]]:
+    def _manager(self, world: World, node: Node) -> Iterator[Step[World]]:
         name = node.name
         if self._can_lapse(world, node):
             yield Step(f"the lease of {name} expires", world.put(node._replace(lapsed=True)))
@@ -347,7 +362,7 @@ class Cluster:
             elif fault is Fault.REVERTED and heard:
                 yield world.put(self._polled(world, older))
 
-    def _inject(self, world: World, node: Node, fault: Fault) -> Iterator[World]:
+    def _inject(self, world: World, node: Node, fault: enum.StrEnum) -> Iterator[World]:
         match fault:
             case Fault.CRASH:
                 yield world.put(node.stopped())
@@ -385,18 +400,21 @@ class Cluster:
                 if after != world:
                     yield Step(f"{node.name} {fault}", after._replace(faults=after.faults - 1, story=story), False)
 
+    def _has_twin(self, world: World, name: str) -> bool:
+        """Before the first fault the standbys are interchangeable."""
+        return name > "b" and world.story == ()
+
     def _events(self, world: World, node: Node) -> Iterator[Step[World]]:
         name = node.name
         yield from self._postgres(world, node)
-        yield from self._pacemaker(world, node)
+        yield from self._manager(world, node)
         for what in ("polls", "reloads", "reports"):
             if name in getattr(world, f"late_{what}"):
                 yield Step(f"the {what} of {name} resume", world.remove(name, f"late_{what}"))
         if world.repairs:
             for event, after in self._repairs(world, node):
                 yield Step(event, after._replace(story=None, repairs=world.repairs - 1), unaided=False)
-        # Before the first fault the standbys are interchangeable.
-        if world.faults and name not in world.off and (name <= "b" or world.story != ()):
+        if world.faults and name not in world.off and not self._has_twin(world, name):
             yield from self._faults(world, node)
 
     def _tidied(self, world: World) -> World:
@@ -407,7 +425,8 @@ class Cluster:
                 self._is_awaited(node, s) and not world.streams(node, s) for s in sources
             ):
                 world = world.remove(name, "stalled")
-            if name in world.copying and any(node.wal == source.wal for source in sources):
+            newest = sorted(sources, key=lambda source: self.records[source.record].config.term)[-1:]
+            if name in world.copying and any(node.wal == source.wal for source in newest):
                 world = world.remove(name, "copying")
         return World(self._renumbered(world.nodes), *world[1:])
 

@@ -12,6 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf import attributes
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import (
     Data,
+    Ledger,
     Membership,
     Observation,
     Policy,
@@ -57,6 +58,8 @@ class Node(NamedTuple):
     :ivar lapsed: its lease has expired, and pgha-guard has not renewed it since.
     :ivar doomed: PostgreSQL will die when it is next asked to promote.
     :ivar unpromoted: it has died that way, and pgha-guard can still prove it.
+    :ivar restarts: pgha-agent has stopped PostgreSQL, and starts or rewinds it as soon as it may.
+    :ivar ledger: what it last read from etcd, as an index into :attr:`Guards.ledgers`.
     """
 
     name: str
@@ -74,6 +77,8 @@ class Node(NamedTuple):
     lapsed: bool = False
     doomed: bool = False
     unpromoted: bool = False
+    restarts: bool = False
+    ledger: int = 0
 
     @property
     def end(self) -> int:
@@ -82,7 +87,7 @@ class Node(NamedTuple):
 
     def stopped(self) -> Node:
         """Return it without PostgreSQL."""
-        return Node(*self[:4], report=self.report, lapsed=self.lapsed, unpromoted=self.unpromoted)
+        return Node(*self[:4], report=self.report, lapsed=self.lapsed, unpromoted=self.unpromoted, ledger=self.ledger)
 
 
 class Inputs(NamedTuple):
@@ -105,9 +110,10 @@ class Guards:
     def __init__(self, policy: Policy) -> None:
         self.policy = policy
         self.records: list[Record] = []
+        self.ledgers: list[Ledger | None] = [None]
         self._numbers: dict[str, int] = {}
         self.number(Record())
-        for name in ("poll", "has_score", "started", "with_serial", "describe", "wins", "_report"):
+        for name in ("poll", "has_score", "running", "with_serial", "describe", "wins", "_report"):
             setattr(self, name, functools.cache(getattr(self, name)))
 
     def number(self, record: Record) -> int:
@@ -136,11 +142,13 @@ class Guards:
 
     def started(self, node: Node, token: str) -> Node:
         """Start PostgreSQL as a standby, unless it is locked out."""
-        if self.is_locked_out(node):
-            return node
+        return node if self.is_locked_out(node) else self.running(node, token)
+
+    def running(self, node: Node, token: str) -> Node:
+        """Return it as a standby that has just started."""
         o = Observation(self.policy, Report(node.name, self.records[node.record], STANDBY))
         conf = Conf(synchronous=decide.standby_quorum(o).setting)
-        return node._replace(postgres=STANDBY, token=token, files=conf, loaded=conf, lapsed=False)
+        return node._replace(postgres=STANDBY, token=token, files=conf, loaded=conf, lapsed=False, restarts=False)
 
     def _report(self, sent: Sent) -> Report:
         return Report(sent.name, self.records[sent.record], *sent[2:])
@@ -167,12 +175,13 @@ class Guards:
             senders={name: Sender(*sender) for name, *sender in inputs.senders},
             leased=not node.lapsed,
             unpromoted=node.unpromoted and node.postgres is STOPPED,
+            ledger=self.ledgers[node.ledger],
         )
 
     def _apply(self, node: Node, o: Observation) -> Node:
         if node.postgres is PRIMARY and not decide.may_be_primary(o.record, node.name):
             return node.stopped()
-        if node.postgres is STANDBY and (decide.has_diverged(o) or self.is_locked_out(node)):
+        if node.postgres is STANDBY and (decide.has_diverged(o) or not decide.may_run(o)):
             return node.stopped()._replace(locked=True)
         files = node.files
         if node.postgres is STANDBY and not election.has_won(o):
