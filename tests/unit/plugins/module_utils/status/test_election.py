@@ -11,6 +11,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import 
 from ansible_collections.pgha.cluster.plugins.module_utils.status import text
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import status
 from ansible_collections.pgha.cluster.tests.support.fakes.election import cluster
 
@@ -75,10 +76,7 @@ def test_commits_that_stay_in_the_zone_of_the_primary_are_a_problem():
 def test_a_healthy_cluster_says_what_it_survives_and_nothing_of_fencing():
     lines = text.lines(assess(cluster("Pqq", "abc")))
     assert lines[0] == "shop (vote, sync): OK: healthy; redundant"
-    assert any(
-        line.startswith("would survive the loss of any one node: yes; of any two nodes: no; of zone a: yes")
-        for line in lines
-    )
+    assert guides.example("guides/monitoring.md", "would survive").strip() in lines
     assert not [line for line in lines if "fence_check" in line or "unknown" in line]
 
 
