@@ -274,8 +274,11 @@ def test_replication_settings_are_put_right_unless_the_cluster_is_paused(pair, t
     wait_until(lambda: primary.server.sql("SHOW synchronous_standby_names", "SHOW work_mem") == "5MB", 30, "it is")
 
     upstream, settings = standby.server.sql("SHOW primary_conninfo"), tmp_path / "agent.json"
-    settings.write_text(f'{{"conninfo": "{upstream}", "slot": ""}}')
     standby.shell(HARMLESS["the standby's upstream emptied"].script)
     arguments = replace(standby.config, agent=True), node_states.STANDBY, settings
+    # In an election, a standby that has voted has no upstream on purpose.
+    settings.write_text(f'{{"conninfo": "{upstream}", "slot": "", "nodes": {{}}}}')
+    assert list(repairs.repair(*arguments)) == []
+    settings.write_text(f'{{"conninfo": "{upstream}", "slot": ""}}')
     assert [len(list(repairs.repair(*arguments))) for _time in range(2)] == [1, 0]
     wait_until(lambda: standby.server.sql("SHOW primary_conninfo") == upstream, 30, "it has reloaded")
