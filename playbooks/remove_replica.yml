@@ -35,7 +35,7 @@
   ansible.builtin.import_playbook: private/_inspect.yml
   vars: *without
 
-# First, so that the proxies send it no new session, and it cannot create its slots again.
+# First, so that the proxies send it no new session. This also drops its slots.
 - name: Reconfigure the remaining hosts
   ansible.builtin.import_playbook: set_up.yml
   vars: *without
@@ -45,31 +45,14 @@
   vars:
     __pgha_removed: "{{ [hostvars['localhost']['__pgha_replica'] | default('')] | select | list }}"
 
-- name: Drop its replication slots
-  hosts: pgha_database
-  any_errors_fatal: true
-  max_fail_percentage: 99
+- name: Show the next step
+  hosts: localhost
+  become: false
   gather_facts: false
-  vars_files: [vars/cluster.yml]
-  environment: "{{ pgha_module_environment }}"
-  vars: *without
   tasks:
-    - name: Load the PostgreSQL paths of this platform
-      ansible.builtin.import_role:
-        name: pgha.cluster.postgresql
-        tasks_from: platform
-
-    - name: Drop the slot
-      pgha.cluster._node:
-        call: replica.calls.drop_slots
-        with:
-          instance: "{{ __postgresql_instance }}"
-          keep: "{{ pgha_topology.replicas.values() | map(attribute='slot') }}"
-
     - name: Show the next step
       ansible.builtin.debug:
-        msg: "{{ pgha_leaving }} is no longer a replica, and keeps its data directory. Next: remove {{ pgha_leaving }} from the inventory."
-      run_once: true
+        msg: "{{ __pgha_replica }} is no longer a replica, and keeps its data directory. Next: remove {{ __pgha_replica }} from the inventory."
       when: not ansible_check_mode
 
 - name: Show the status

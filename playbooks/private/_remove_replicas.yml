@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Stops the replicas in `__pgha_removed` for good.
 - name: Stop the replicas
-  hosts: "{{ __pgha_removed or ['!all'] }}"
+  hosts: "{{ __pgha_removed | default([]) or ['!all'] }}"
   gather_facts: false
   ignore_unreachable: true
   vars_files: [../vars/cluster.yml]

@@ -14,12 +14,12 @@ from ..common.calls import Result, acts, reads
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.wait import wait_until
-from ..model.replica import REPLICA_PREFIX
 from ..node import config as node_config
 from ..node.removal import Removal
 from ..postgres import pgdata
 from ..postgres.gateway import Session
 from ..postgres.instance import Instance
+from ..postgres.local import slots
 from ..postgres.model import UPDATE, State
 from ..runtime import records
 from ..site.copy import STALLED_SECONDS
@@ -30,7 +30,12 @@ from .server import FOLLOWING, Server
 WAIT_SECONDS = 5.0
 UNITS = ("pgha-replica", REBUILD_UNIT, "pgha-replica-health", "pgha-standby")
 """In the order in which they are stopped."""
-OURS = "FROM pg_replication_slots WHERE starts_with(slot_name, %s) AND slot_name <> ALL (%s::text[])"
+DISCONNECT = """
+SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity
+WHERE (application_name = 'pgha-survey' AND client_addr IS NOT NULL)
+   OR pid IN (SELECT active_pid FROM pg_replication_slots WHERE slot_name = ANY (%s::text[]))
+"""
+"""The session in which a replica asks for the node's role would create its slot again. The others reconnect."""
 
 
 @reads
@@ -120,14 +125,10 @@ def remove(cluster: str) -> Result:
 
 
 @acts
-def drop_slots(instance: Instance, keep: list[str]) -> Result:
-    """On a node, drop the slots of all other replicas. One that is unreachable for us may still be streaming."""
-    if pgdata.postmaster_pid(instance.data) is None:
-        return {}
-    with Session(**instance.owner_login()) as session:
-        session.ask(f"SELECT pg_terminate_backend(active_pid, 5000) {OURS}", (REPLICA_PREFIX, keep), seconds=30)
-        # Such a session would create the slot again.
-        sessions = "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name = 'pgha-survey'"
-        session.ask(f"{sessions} AND client_addr IS NOT NULL", seconds=30)
-        dropped = session.ask(f"SELECT pg_drop_replication_slot(slot_name) {OURS}", (REPLICA_PREFIX, keep))
-    return {"changed": bool(dropped)}
+def drop_slots(instance: Instance, names: list[str], *, check_mode: bool) -> Result:
+    """On a node whose pg_hba.conf no longer admits them, disconnect former replicas and drop their slots."""
+    if not check_mode:
+        with Session(**instance.owner_login()) as session:
+            session.ask(DISCONNECT, (names,), seconds=60)
+            session.ask(slots.DROP, (names, None))
+    return {"changed": True}
