@@ -43,6 +43,7 @@ from .server import CONFLICTS, FOLLOWING, Server
 PROGRAM, REBUILD_UNIT = "/usr/local/sbin/pgha-replica", "pgha-replica-rebuild"
 RESULT = "rebuild.json"
 """The outcome of the last rebuild. A deploy deletes it, so that the next one does not have to wait."""
+NO_ROOM = "its disk has no room for more WAL behind the apply delay"
 TICK_SECONDS, SURVEY_SECONDS = 0.5, 1.0
 STARVED_SECONDS, STUCK_SECONDS = 3.0, 60.0
 """Without progress: until it asks whether its WAL is gone, and until a server that does not open is rebuilt."""
@@ -69,7 +70,7 @@ class _Follower(Follower):
         if obstacle := super()._obstacle(state, primary, local):
             return "it has WAL that the primary lacks" if obstacle == DIVERGED else obstacle
         waiting = self._config.apply_delay_seconds and local and local.waits_for not in NEEDS_WAL
-        return "its disk has no room for more WAL behind the apply delay" if waiting and self.short_of_space else ""
+        return NO_ROOM if waiting and self.short_of_space else ""
 
 
 class Replica:
@@ -147,7 +148,8 @@ class Replica:
             self._progress, self._progress_at = progress, time.monotonic()
         if site.streaming:
             self._streamed_at, self._pause = time.monotonic(), FIRST_PAUSE
-        problem = site.problem
+        if (problem := site.problem) == NO_ROOM:
+            self.server.end_stream()
         with self._logged("rebuild"):
             if (primary := primary_of(answers)) and primary.system_identifier != self._identifier:
                 problem = self._request_rebuild("its control data cannot be read", answers)

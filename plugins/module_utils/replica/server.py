@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import shutil
+import signal
 from pathlib import Path
 
+from ..common.system.proc import send_signal
 from ..postgres.config import auto_conf
 from ..postgres.local.upstream import read
 from ..runtime.site_state import Phase, SiteState
@@ -57,6 +59,12 @@ class Server(Standby):
     def end_oldest_transaction(self) -> str:
         """Terminate that session, and describe it. A startup process that waits for one reloads no setting."""
         return ", ".join(f"session {pid} of {user}" for pid, user, _ended in self.link.ask(END_OLDEST))
+
+    def end_stream(self) -> None:
+        """Terminate the WAL receiver. A startup process in an apply delay leaves it running, whatever is configured."""
+        # pg_terminate_backend() refuses a process that is no backend.
+        for (pid,) in self.link.ask("SELECT pid FROM pg_stat_wal_receiver"):
+            send_signal(pid, signal.SIGTERM)
 
     def pending_settings(self) -> list[str]:
         """Return the settings that take effect only after a restart."""

@@ -101,11 +101,14 @@ def test_a_long_report_outlasts_vacuum(cluster, application):
 
 
 def test_a_frozen_replica_holds_back_neither_commits_nor_a_switchover(cluster, application):
-    with faults.frozen(cluster.lab["r1"]):
-        with application.step("frozen replica") as run:
-            run.must_stay(1)
-            must_not_have_failed(run)
-        steps.must_switch_over(application)
+    with application.step("frozen replica") as run, faults.frozen(cluster.lab["r1"]):
+        application.wait_busy()
+        run.must_stay(1)
+        must_not_have_failed(run)
+    with application.step("switchover, frozen replica") as run, faults.frozen(cluster.lab["r1"]):
+        cluster.playbooks.must("switchover")
+        assert cluster.primary().name != run.primary.name
+        cluster.wait_healthy()
         status = cluster.status()
     assert (status["state"], status["redundant"]) == ("ok", True)
     assert [replica["state"] for replica in status["replicas"]] == ["down", "streaming"]

@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.replicas import DEFAULTS
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
-from ansible_collections.pgha.cluster.plugins.module_utils.replica import daemon, rebuild, server
+from ansible_collections.pgha.cluster.plugins.module_utils.replica import calls, daemon, rebuild, server
 from ansible_collections.pgha.cluster.plugins.module_utils.replica.config import ReplicaConfig, published
 from ansible_collections.pgha.cluster.plugins.module_utils.site import received
 from ansible_collections.pgha.cluster.plugins.module_utils.site.survey import Survey
@@ -206,3 +206,47 @@ def test_a_former_primary_that_returns_alone_replaces_nothing(monkeypatch):
         replica.first.start()
         with contextlib.closing(Survey(replica.config.peer)) as survey, pytest.raises(PghaError, match="earlier timel"):
             rebuild.source_for(replica.config, survey.answers())
+
+
+@pytest.mark.slow
+def test_another_database_is_replaced_only_if_it_is_of_an_earlier_major_version(monkeypatch):
+    with local_replica(monkeypatch) as replica:
+        data = replica.server.data
+        replica.server.must("initdb", "--no-sync", "-D", data)
+        (data / "standby.signal").touch()
+        config = replica.config = replace(
+            replica.config, instance=replace(replica.config.instance, version=replica.first.version)
+        )
+        with pytest.raises(PghaError, match="holds another database"):
+            rebuild.rebuild(config, server.Server(config, replica.runner))
+        (data / "PG_VERSION").write_text(f"{replica.first.version - 1}\n")
+        with replica.service():
+            replica.must_receive(replica.first)
+        assert len(replica.kept("old")) == 1
+
+
+@pytest.mark.slow
+def test_a_delayed_replica_stops_receiving_before_its_disk_is_full(monkeypatch):
+    with local_replica(monkeypatch, delay=3600) as replica:
+        full = replica.config.file("full")
+        monkeypatch.setattr(server.Server, "is_short_of_space", lambda _self: full.exists())
+        with replica.service():
+            replica.must_receive(replica.first)
+            replica.first.sql(INSERT)
+            full.touch()
+            wait_until(lambda: "no room" in replica.seen.problem, 30, "it says why")
+            senders = "SELECT count(*) FROM pg_stat_replication WHERE application_name ~ 'replica'"
+            wait_until(lambda: replica.first.sql(senders) == "0", 30, "its stream has ended")
+            full.unlink()
+            replica.must_receive(replica.first)
+            replica.must_have(0)
+
+
+@pytest.mark.slow
+def test_the_slot_of_a_former_replica_is_dropped_although_it_streams(monkeypatch):
+    with local_replica(monkeypatch) as replica:
+        with replica.service():
+            replica.must_receive(replica.first)
+        replica.first.sql("ALTER ROLE replicator NOLOGIN", "SELECT pg_create_physical_replication_slot('other')")
+        calls.drop_slots(replica.first.instance, [replica.config.slot], check_mode=False)
+        assert replica.first.sql("SELECT slot_name FROM pg_replication_slots") == "other"
