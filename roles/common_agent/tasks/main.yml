@@ -23,6 +23,13 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
+# In a pair, pgha-observer resets primary_conninfo to the value in agent.json. For an election that names no host, so commits would
+# wait. An agent that is stopped reports no members, and may be one of a pair.
+- name: Prepare pgha-observer for the election
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_node
+  when: __common_agent_elects and __common_agent_action == 'keep' and __common_agent_report.members | default([]) | length in [0, 2]
+
 - name: Install pgha-agent
   ansible.builtin.import_tasks: install_agent.yml
 
