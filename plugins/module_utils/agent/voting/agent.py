@@ -360,8 +360,9 @@ class Agent:
             self.server.files.mark(self.server.instance.lock)
             return first
         record = decide.advance(o)
-        # etcd may still have the key from before this cluster was a pair.
-        return o.record if not o.config.term and record.config.term < standing.term else record
+        # etcd may still have the key from before this cluster was a pair, which went on in the key's term.
+        oldest = standing.term + 1 if o.record.data is Data.REBUILT else standing.term
+        return o.record if not o.config.term and record.config.term < oldest else record
 
     def _note_role(self, o: Observation, now: float) -> None:
         before = self._o or o

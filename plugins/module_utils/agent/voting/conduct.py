@@ -165,7 +165,8 @@ def is_ordered(o: Observation) -> bool:
 def why_primary_must_stop(view: View, without_etcd_for: float) -> str:
     """Return why this primary would only keep its clients waiting."""
     o, limit = view.o, view.timing.sync_standby_timeout - HEAD_START_SECONDS
-    if ledger.term_has_ended(o):
+    # The primary of a pair has no term here yet, and etcd may still have the key from before it was a pair.
+    if o.config.term and ledger.term_has_ended(o):
         return "another node has started an election"
     silent = all(seconds > limit for seconds in view.silences.values()) and without_etcd_for > limit / 2
     unconfirmed = all(sender.stalled_for > limit / 2 for sender in o.senders.values())

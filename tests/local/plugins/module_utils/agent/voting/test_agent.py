@@ -247,3 +247,24 @@ def test_the_primary_of_a_pair_goes_on_in_the_election_without_a_restart(three):
     three.until(lambda: three.ask("c", "join"), "c has joined")
     three.until_it_leads("a", 'ANY 1 ("b", "c")')
     assert a.sql(sender) == before
+
+
+def test_the_key_from_before_the_cluster_was_a_pair_does_not_stop_its_primary(three):
+    three.deploy()
+    a, term = three.servers["a"], three.ask("a", "status")["reign"]
+    running = "SELECT pg_postmaster_start_time(), (SELECT pid FROM pg_stat_replication WHERE application_name = 'b')"
+    before = a.sql(running)
+    three.stop(*ADDRESSES)
+    for name, role in (("a", Role.PRIMARY), ("b", Role.STANDBY), ("c", Role.STANDBY)):
+        state, run_directory = three.configs[name].state_directory, three.configs[name].run_directory
+        state_files.forget_election(state, run_directory)
+        record = StateRecord(term, role, state_files.boot_id(Path(run_directory)), sync_required=name == "a")
+        state_files.store_record(Path(state, "record.json"), record, f"/{name}")
+
+    for name in "ab":
+        three.start(name)
+        three.until(lambda name=name: three.ask(name, "status")["up_seconds"] > 1, "it has read the key")
+    three.start("c")
+
+    three.until(lambda: all(three.ask(name, "status")["redundant"] for name in ADDRESSES), "it is redundant")
+    assert (a.sql(running), three.ask("a", "status")["reign"] > term) == (before, True)

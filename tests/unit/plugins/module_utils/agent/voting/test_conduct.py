@@ -118,6 +118,11 @@ def test_a_primary_stops_only_when_nothing_answers_or_its_term_has_ended():
     assert not conduct.why_primary_must_stop(view(beat("a"), silent=silent, senders={"b": Sender(7)}), 6)
 
 
+def test_the_primary_of_a_pair_ignores_the_key_of_an_earlier_election():
+    of_pair = Beat(Report("a", Record(data=Data.REBUILT), Postgres.PRIMARY, "a1"))
+    assert not conduct.why_primary_must_stop(view(of_pair), without_etcd_for=0)
+
+
 def test_one_standby_has_the_read_vip_and_keeps_it():
     assert (conduct.serves_reads(view(beat("b"))), conduct.serves_reads(view(beat("c")))) == (True, False)
     assert not conduct.serves_reads(view(beat("b"), beat("c", reads=True), silent={"c": 3}))
