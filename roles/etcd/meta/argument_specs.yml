@@ -7,8 +7,8 @@ argument_specs:
     description:
       - Runs Debian's etcd as C(pgha-etcd-<name>.service). Clients and the other members connect over TLS, and need a
         certificate of the given authority. The history is compacted every hour.
-      - Run it on all three members in one play. It restarts them one at a time, and replaces a member that has lost its
-        data or has a new name or address. If only one member has data, it forms a new, empty cluster.
+      - Run it on all members in one play. It restarts, adds and removes them one at a time, and replaces a member that has lost its
+        data or has a new name or address. If too few members have data for a quorum, it forms a new, empty cluster.
     options:
       etcd_name: &name
         type: str
@@ -17,7 +17,7 @@ argument_specs:
       etcd_members:
         type: dict
         default: {}
-        description: The addresses of the three members, by inventory name. It must include this host.
+        description: The addresses of an odd number of members, by inventory name. It must include this host.
       etcd_port:
         type: int
         default: 2479

@@ -156,8 +156,8 @@ class Cluster:
         return [lab[name] for name in self.database]
 
     def other(self, server: Server) -> Server:
-        """Return the other database node."""
-        return next(one for one in self.servers() if one.name != server.name)
+        """Return another database node, or this one if it is alone."""
+        return next((one for one in self.servers() if one.name != server.name), server)
 
     # Direct queries
 
@@ -221,7 +221,7 @@ class Cluster:
         enough = quorum == streaming or (synchronous if wanted == "async" else len(synchronous) == 1)
         if streaming != set(self.database) - {primary} or not enough:
             return f"expected all standbys streaming, and one of them {wanted} or all a quorum: {standbys}"
-        places = {self.write: [primary], self.replication: [primary], self.read: [*synchronous, *quorum]}
+        places = {self.write: [primary], self.replication: [primary], self.read: [*synchronous, *quorum] or [primary]}
         for address, allowed in places.items():
             holders = [name for name, state in states.items() if address in state.addresses]
             if address and (len(holders) != 1 or holders[0] not in allowed):
@@ -231,9 +231,7 @@ class Cluster:
     def node_state(self, server: Server) -> NodeState:
         """Query the state of a node."""
         query = f"SELECT pg_is_in_recovery(); {STANDBYS}"
-        command = self.stack.state_command(
-            f"{PSQL} -c {shlex.quote(query)}", self.other(server).name if self.database[1:] else ""
-        )
+        command = self.stack.state_command(f"{PSQL} -c {shlex.quote(query)}", self.other(server).name)
         answer = server.ssh(f"ip -o -4 address show; echo; {command}", timeout=15)
         addresses, *text = answer.stdout.split("\n\n", 1)
         role, *standbys = "".join(text).splitlines() or [""]

@@ -119,6 +119,12 @@ pgha_backup:
   hosts:
     backup1: {ansible_host: {prefix}.0.31}
 """
+_SPARE = "pgha_vote:\n  hosts:\n" + "".join(
+    f"    {name}: {{ansible_host: {{prefix}}.2.{number}, pgha_addresses: {{public: {{prefix}}.0.{number}, "
+    f"replication: {{prefix}}.1.{number}, management: {{prefix}}.2.{number}}}}}\n"
+    for name, number in (("vote1", 19), ("db4", 14), ("db5", 15))
+)
+"""Hosts that can be a witness or a node. The journey gives them their groups."""
 _PROXY_HOSTS = guides.example("guides/proxies.md", "p1:", {"192.0.2.": "{prefix}.0."})
 _REPLICAS = guides.example("guides/replicas.md", "r1:", {"192.0.2.": "{prefix}.0."})
 _HAPROXY_ON_WITNESS = """
@@ -285,6 +291,10 @@ _OTHERS = {
     "three_partitions": Setup(Example("three", additions=(_VIPS_AND_BACKUPS,))),
     "three_major": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,), bare=True), untidy=True),
     "tutorial": Setup(Example("three", bare=True)),
+    "growth": Setup(
+        Example("vote", additions=(_SPARE,), variables={"pgha_firewall": True, "pgha_memory": "1GB"}),
+        commit=releases.RELEASE_0_4_0,
+    ),
 }
 
 

@@ -294,7 +294,7 @@ def unsettled(statuses: Mapping[str, Mapping[str, Any]], primary: str) -> str:
     wrong: dict[str, Any] = {}
     for name, status in statuses.items():
         # Each reports both sides: a streaming standby that may take over, and a primary that has admitted it.
-        wanted = {"role": "primary" if name == primary else "standby", "redundant": True, "paused": False}
+        wanted = {"role": "primary" if name == primary else "standby", "redundant": len(statuses) > 1, "paused": False}
         wrong |= {f"{name}.{key}": status.get(key) for key, value in wanted.items() if status.get(key) != value}
     terms = {status.get("reign") for status in statuses.values()}
     if len(terms) != 1:
