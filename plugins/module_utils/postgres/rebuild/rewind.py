@@ -296,7 +296,9 @@ class Rewinder:
         divergence = promoted_at or history.switch_point(control.reached_timeline)
         if divergence is None:
             raise PghaError("The timeline of the data directory is not an ancestor of the primary's.")
-        if control.state not in CLEAN_SHUTDOWN:
+        # Before PostgreSQL 16, pg_rewind takes the timeline from the last checkpoint, which a standby may have passed.
+        misled = control.timeline < control.reached_timeline and (pgdata.data_version(self.data) or 0) < 16
+        if control.state not in CLEAN_SHUTDOWN or misled:
             self.recover()
         common = self._common_wal(control, history, divergence)
         if promoted_at is None or self._needs_checkpoint(history, divergence.lsn, control.segment_bytes):
