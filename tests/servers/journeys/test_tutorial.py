@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
 from ansible_collections.pgha.cluster.tests.support.operations.terminal import type_into_a_shell
-from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
+from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER
 
 pytestmark = pytest.mark.on("tutorial")
 MAX_REMOTE_CALLS = 160
@@ -74,8 +74,6 @@ def home(tmp_path_factory):
 
 
 def test_the_tutorial_installs_and_deploys(cluster, application, home):
-    for server in cluster.lab:
-        add_sudo_user(server)
     recipe = blocks("sh", 1, 2, 3, 4)
     cluster.playbooks = UsersPlaybooks(home, cluster.ssh_options)
     # In place of typing, the editor copies the files that have the lab's addresses and secrets.

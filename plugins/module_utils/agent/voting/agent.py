@@ -402,7 +402,9 @@ class Agent:
             self._decided(no_action("paused", "pgha-agent is paused: run pgha resume"))
             return
         replayed = row.position if (row := self._node.row) else 0
-        wanted = self.candidacy.request(view, replayed, now) or (reading and self.candidacy.registration(view, now))
+        wanted = self.candidacy.request(view, replayed, now) or (
+            self.candidacy.registration(view, now) if reading else None
+        )
         self.key.ask(
             reading, wanted, urgent=bool(view.own.misses) or current is None or len(view.fresh) < len(view.silences)
         )
