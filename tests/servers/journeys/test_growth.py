@@ -53,7 +53,7 @@ def change(application, arrange):
         after = cluster.instances()
         assert all(after[name] == before[name] for name in before.keys() & after.keys())
         assert etcd_steps.member_ids(cluster, run.primary).keys() == {*nodes.split(), *witness.split()}
-        # A slot that nobody advances would fill the disk.
+        # A slot that no standby advances would fill the disk.
         for server in cluster.servers():
             slots = set(cluster.must_sql(server, "SELECT slot_name FROM pg_replication_slots").split())
             kept = cluster.database if len(after) > 2 or server.name == run.primary.name else ()
@@ -65,7 +65,7 @@ def change(application, arrange):
 
 
 def etcd_identity(cluster):
-    """A cluster that was formed anew would have another ID for this member."""
+    """A cluster that was formed again would have another ID for this member."""
     return etcd_steps.member_ids(cluster, cluster.lab["db1"])["db1"]
 
 
