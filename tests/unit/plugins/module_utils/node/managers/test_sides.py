@@ -75,7 +75,7 @@ def test_clients_wait_only_for_the_agent_and_for_the_way_to_the_new_primary(monk
         return SimpleNamespace(ask=lambda statement, **_options: steps.append(statement) or [], close=lambda: None)
 
     monkeypatch.setattr(f"{Poolers.__module__}.Session", connect)
-    monkeypatch.setattr(agent.AgentManager, "_track", lambda *_arguments: steps.append("agent") or done)
+    monkeypatch.setattr(agent.AgentManager, "_track", lambda *_arguments, target: steps.append("agent") or done)
     login = {"host": "p1", "port": 6432, "user": "admin", "password": "x", "optional": True, "upstream_port": 5000}
     poolers = Poolers([login, {**login, "host": "p2"}], connect, lambda host, _port: host == "p1")
     with contextlib.nullcontext() if done else pytest.raises(PghaError, match="aborted"):
