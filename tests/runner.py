@@ -24,12 +24,11 @@ from .support.servers.setups import SETUPS
 PROJECT = Path(__file__).resolve().parents[1]
 BUILD = PROJECT / "build"
 CHECKS, MOLECULE = "checks", "molecule"
-EVERY_RUN = ("patroni", "vote", "pacemaker", "keepalived", "tutorial")
+EVERY_RUN = ("patroni", "vote", "pacemaker", "keepalived", "three")
 """`make test` leaves out their long steps, unless it is their turn in the rotation."""
 ROTATION = (
     *("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade"),
     *("vote_from_0_4_0", "ordinary_days", "whole_life", "cloud", "sites_mixed"),
-    *("three", "pacemaker"),
 )
 LIMIT_MINUTES = 84
 CLEANUP_SECONDS = 120

@@ -43,5 +43,5 @@ def test_a_job_that_the_time_limit_ends_has_failed_whatever_an_earlier_run_left(
 def test_each_turn_of_the_rotation_runs_every_stack_once():
     for turn in runner.ROTATION:
         jobs = {job.name: job.argv for job in runner.default_jobs(turn)}
-        assert jobs.keys() == {"checks", "pacemaker", "vote", "tutorial", "keepalived", "patroni", turn}
+        assert jobs.keys() == {"checks", "pacemaker", "vote", "three", "keepalived", "patroni", turn}
         assert turn in runner.SETUPS and f"setup(name='{turn}')" in jobs[turn]

@@ -73,7 +73,9 @@ def must_deploy_again_unnoticed(application: Application) -> None:
             for session in (sessions[entry], stack.enter_context(connect(*place))):
                 assert session.execute("SELECT count(*) > 0 FROM written").fetchall() == [(True,)], entry
         run.must_stay(1)
-        failed = [attempt for attempt in run.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
+        # Without a VIP, the writer has first tried the nodes in turn.
+        during = (attempt for attempt in run.traffic.ledger() if attempt.ended >= run.fault_time)
+        failed = [attempt for attempt in during if attempt.outcome is not Outcome.ACKNOWLEDGED]
         assert not failed, failed[:3]
 
 

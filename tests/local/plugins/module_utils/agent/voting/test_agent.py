@@ -181,7 +181,8 @@ def test_a_standby_that_returns_alone_is_not_promoted(three):
     three.start("a")
     three.ask("a", "resume")
     three.start("c")
-    three.until(lambda: any(three.ask(name, "status")["redundant"] for name in "ac"), "it is redundant")
+    # Even b may win now, once it has fetched the commit. Then a waits for a rewind.
+    three.until(lambda: any(three.ask(name, "status")["write"] for name in ADDRESSES), "a node is promoted")
     (primary,) = (name for name in ADDRESSES if three.ask(name, "status")["write"])
     assert three.servers[primary].sql("INSERT INTO t VALUES (2)", "SELECT count(*) FROM t") == "2"
 
