@@ -23,7 +23,7 @@ EXAMPLES = {
         (part for block in guides.blocks(page, "ya?ml") for part in re.split(r"\n\n(?=# \S+\.yml)", block)), 1
     )
 }
-BASES = ("minimal", "cloud", "pacemaker", "drbd", "patroni")
+BASES = ("minimal", "cloud", "pacemaker", "drbd", "patroni", "three")
 HOSTS = {"db1": ".11", "db2": ".12", "vote1": ".19"}
 ZONES = {"192.0.2.11": "10.1.0.11", "192.0.2.12": "10.2.0.12", "192.0.2.19": "10.3.0.19"}
 

@@ -177,7 +177,7 @@ _VOTE_BACKUPS = Example("vote", additions=(REPOSITORY_HOST,), variables=_TABLESP
 _DRBD_BACKUPS = _drbd(REPOSITORY_HOST, megabytes=1024)
 
 _JOURNEYS = {
-    "pacemaker": Setup(Example("minimal", bare=True)),
+    "pacemaker": Setup(Example("minimal")),
     "vote": Setup(Example("vote", additions=(PROXIES, BACKUPS), disks=("/var",)), untidy=True),
     "cloud": Setup(Example("cloud", release="trixie")),
     "keepalived": Setup(Example("keepalived", release="trixie", additions=(PROXY_PAIR,), disks=("/var",))),
