@@ -71,6 +71,11 @@ _ELECTION = replace(_AGENT, election=True, scalable=True, always_starts_as_stand
 _UNLESS_A_PAIR = {"vote": _ELECTION}
 
 
+def is_pair(nodes: int) -> bool:
+    """Return whether the agents of that many nodes are a pair. Otherwise they elect their primary."""
+    return nodes == 2
+
+
 def capabilities_of(stack: str, nodes: int) -> Capabilities:
     """Return what a cluster with that many database nodes can do."""
-    return CAPABILITIES[stack] if nodes == 2 else _UNLESS_A_PAIR.get(stack, CAPABILITIES[stack])
+    return CAPABILITIES[stack] if is_pair(nodes) else _UNLESS_A_PAIR.get(stack, CAPABILITIES[stack])

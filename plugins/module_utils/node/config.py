@@ -12,6 +12,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.settings_file import known_fields, read_settings
 from ..migrations import instance_files
+from ..model.capabilities import is_pair
 from ..postgres.instance import Instance
 
 PATH = Path("/etc/pgha/node.json")
@@ -72,7 +73,7 @@ class NodeConfig:
     @property
     def election(self) -> bool:
         """Whether pgha-agent elects the primary through etcd, as it does unless there are exactly two nodes."""
-        return self.agent and len(self.peers) not in (0, 2)
+        return self.agent and bool(self.peers) and not is_pair(len(self.peers))
 
     @property
     def follows_by_name(self) -> bool:

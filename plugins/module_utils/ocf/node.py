@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import logging
 import os
 from collections.abc import Callable, Mapping
@@ -78,12 +79,16 @@ class Node:
         self._served: set[str] = set()
         self._signal: int | None = None
         self._logged = ErrorLog(LOG)
-        self.write_probe = WriteProbe(
+
+    @functools.cached_property
+    def write_probe(self) -> WriteProbe:
+        """The probe of a primary. pgha-agent sets its own, which has a database to write to."""
+        return WriteProbe(
             (PLAIN_QUERY, ()),
             self.monitor.connect,
             self.is_primary,
             lambda: None,
-            slow_seconds=settings.hang_seconds,
+            slow_seconds=self._settings.hang_seconds,
             interval=PROBE_SECONDS,
         )
 

@@ -11,6 +11,7 @@ so the main loop never waits.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import math
 import os
@@ -22,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...runtime.loop import READ, WRITE
+from ...runtime.loop import READ, WRITE, Loop
 
 NAME = "control"
 MODE = 0o660
@@ -151,3 +152,38 @@ class ControlSocket:
             self.drop(opened)
         self.listener.close()
         self.path.unlink(missing_ok=True)
+
+
+class ControlService:
+    """Serves a control socket on a loop, also while that waits for a write.
+
+    :param served: called after each request.
+    """
+
+    def __init__(
+        self, control: ControlSocket, loop: Loop, clock: Callable[[], float], served: Callable[[], None] = lambda: None
+    ) -> None:
+        self._control, self._loop, self._clock, self._served = control, loop, clock, served
+        loop.watch(control.listener.fileno(), self._accept, always=True)
+
+    def _accept(self) -> None:
+        for opened in self._control.accept(self._clock()):
+            self._loop.watch(opened.fileno(), functools.partial(self._serve, opened), always=True)
+
+    def _serve(self, opened: socket.socket) -> None:
+        waits_for = self._control.serve(opened, busy=self._loop.waiting)
+        self._served()
+        if waits_for:
+            serve = functools.partial(self._serve, opened)
+            self._loop.watch(opened.fileno(), serve, waits_for, always=waits_for == READ)
+        else:
+            self._drop(opened)
+
+    def _drop(self, opened: socket.socket) -> None:
+        self._loop.forget(opened.fileno())
+        self._control.drop(opened)
+
+    def drop_late(self) -> None:
+        """Close the connections that have timed out."""
+        for opened in self._control.late(self._clock()):
+            self._drop(opened)

@@ -111,8 +111,14 @@ class EventLog:
             seen=non_default_fields(observation) if observation else {},
         )
 
-    def since(self, number: int = 0) -> list[dict[str, Any]]:
-        """Return the kept events that come after this sequence number."""
+    def paused(self, *, on: bool) -> None:
+        """Log the beginning or the end of a pause."""
+        text = "pgha-agent takes no action until it is resumed" if on else "pgha-agent is active again"
+        self.log("paused" if on else "resumed", text, alert=True)
+
+    def since(self, number: object = 0) -> list[dict[str, Any]]:
+        """Return the kept events that come after this sequence number; all if a client has sent something else."""
+        number = number if isinstance(number, int) else 0
         return [event for event in self._kept.copy() if event["number"] > number]
 
 

@@ -159,11 +159,7 @@ class Handlers:
         }
 
     def _events(self, request: dict[str, Any]) -> Answer:
-        since = request.get("since", 0)
-        return {
-            "events": self._event_log.since(since if isinstance(since, int) else 0),
-            "status": self._status(request),
-        }
+        return {"events": self._event_log.since(request.get("since")), "status": self._status(request)}
 
     def _write(self, _request: dict[str, Any]) -> Answer:
         """Return whether this node may hold the write VIP. keepalived calls this often, so it is minimal."""
@@ -185,8 +181,7 @@ class Handlers:
     def _set_pause(self, on: bool) -> Answer:
         if self._pause.on != on:
             self._pause.set(on)
-            text = "pgha-agent takes no action until it is resumed" if on else "pgha-agent is active again"
-            self._event_log.log("paused" if on else "resumed", text, alert=True)
+            self._event_log.paused(on=on)
             self.changed += 1
         return {"paused": on}
 

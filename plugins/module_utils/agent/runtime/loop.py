@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ...runtime.journal import ERROR
-from ...runtime.loop import READ, Loop
+from ...runtime.loop import Loop
 from ...runtime.records import Flag
 from ...runtime.sd_notify import SystemdNotifier
 from ..actions.scheduler import Executor, Scheduler
@@ -31,7 +31,7 @@ from ..core.model import Action, Decision, Observation, PeerState, Role, Snapsho
 from ..monitor.vrrp_fifo import VrrpFifo
 from ..peer.etcd_client import EtcdClient
 from ..peer.transport import Transport
-from .control_socket import ControlSocket
+from .control_socket import ControlService, ControlSocket
 from .events import EventLog
 from .handlers import Handlers
 
@@ -132,6 +132,7 @@ class Service:
         run_directory = Path(config.run_directory)
         self._vrrp_fifo = VrrpFifo(run_directory) if config.uses_vrrp else None
         self._control = ControlSocket(run_directory, self.handlers.read_verbs(), self.handlers.write_verbs())
+        self._clients, self._changes = ControlService(self._control, self._loop, clock, self._served), 0
         self._soon = self._stopping = self._polled = self._heartbeats_stopped = False
         self._errors: dict[str, str] = {}
         self._ticked_at = self._alive_at = float("-inf")
@@ -165,9 +166,7 @@ class Service:
 
     def run(self) -> None:
         """Loop until :meth:`stop`."""
-        self._loop.watch(self._control.listener.fileno(), self._accept, always=True)
         try:
-            # The control socket is registered first, because a client may connect right after the start.
             self._collector.start(self.wake)
             if self._etcd:
                 self._etcd.start(self.wake)
@@ -199,9 +198,8 @@ class Service:
             self._loop.watch(fresh.fileno(), functools.partial(self._receive, fresh))
         if self._loop.sleep(self._due() - now):
             self._soon = True
+        self._clients.drop_late()
         now = self._clock()
-        for late in self._control.late(now):
-            self._drop(late)
         if now >= self._due():
             self._tick(now)
         if now - self._alive_at >= ALIVE_SECONDS:
@@ -232,23 +230,9 @@ class Service:
             if self._engine.peer_state is not before:
                 self._soon = self._soon or _significant(self._engine.peer_state) != _significant(before)
 
-    def _accept(self) -> None:
-        for opened in self._control.accept(self._clock()):
-            self._loop.watch(opened.fileno(), functools.partial(self._serve, opened), always=True)
-
-    def _serve(self, opened: socket.socket) -> None:
-        number = self.handlers.changed
-        waits_for = self._control.serve(opened, busy=self._loop.waiting)
-        self._soon = self._soon or self.handlers.changed != number
-        if waits_for:
-            serve = functools.partial(self._serve, opened)
-            self._loop.watch(opened.fileno(), serve, waits_for, always=waits_for == READ)
-        else:
-            self._drop(opened)
-
-    def _drop(self, opened: socket.socket) -> None:
-        self._loop.forget(opened.fileno())
-        self._control.drop(opened)
+    def _served(self) -> None:
+        before, self._changes = self._changes, self.handlers.changed
+        self._soon = self._soon or self._changes != before
 
     def _tick(self, now: float) -> None:
         self._ticked_at, self._soon = now, False

@@ -4,12 +4,11 @@
 """pgha-agent on a node of a cluster that elects its primary. See docs/adr/more-than-two-nodes.md.
 
 One thread polls PostgreSQL, stores the record and applies it. Another one needs no disk: it composes the heartbeat,
-places the VIPs, and kills a primary that must not go on. Starts and clean shutdowns run in a third.
+places the VIPs, and kills a primary that must not go on. :mod:`.duties` runs starts and clean shutdowns in a third.
 """
 
 from __future__ import annotations
 
-import math
 import signal
 import threading
 import time
@@ -18,27 +17,28 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...common.durations import Durations
-from ...common.errors import PghaError, one_line
+from ...common.errors import PghaError
 from ...common.runner import Runner, run
 from ...common.system.vips import InterfaceVips
 from ...ocf.node import Node
 from ...postgres.local.processes import ExitWatcher
-from ...quorum import decide, ledger
+from ...quorum import decide
 from ...quorum.model import Data, Ledger, Membership, Observation, Postgres, Record, Report, Sender
 from ...runtime import reserve, site_state
-from ...runtime.journal import ERROR
 from ...runtime.loop import Worker
 from ...runtime.records import Flag
 from .. import state_files
 from ..actions.scheduler import RETRY_SECONDS
 from ..actions.vips import TrackFiles, VipManager
 from ..config import Config
-from ..core.decide import RESTART_SECONDS, no_action
+from ..core.decide import no_action
+from ..core.engine import CAUSE_LENGTH
 from ..core.model import Action, Decision, Role
 from ..runtime.events import EventLog
 from . import conduct
 from .candidacy import Candidacy
 from .conduct import View
+from .duties import Duties
 from .etcd_key import EtcdKey
 from .heartbeats import Beat, Heartbeats
 from .probes import Probes
@@ -46,18 +46,12 @@ from .server import Server
 from .standing import Standing, adoption
 
 SHORTEST_PAUSE, LONGEST_PAUSE, WATCH_SECONDS = 0.01, 0.4, 0.1
-QUIET_SECONDS = 3.0
-"""A stopped primary leaves the election to the others for this long, before it starts as a standby."""
-CAUSE_LENGTH = 160
 
 
 class Agent:
     """The state of the daemon, and its threads.
 
     :ivar view: the cluster after the last step; None before the first.
-    :ivar switchover: the target and the deadline of the operator's request.
-    :ivar running: the start or shutdown in progress.
-    :ivar ending: the daemon is stopping, perhaps with the host, and starts nothing more.
     """
 
     def __init__(
@@ -89,20 +83,18 @@ class Agent:
         self._o: Observation | None = None
         self._own = Beat(Report(config.name, Record(), Postgres.STOPPED), reads="read" in addresses.held())
         self._seen: object = None
-        self._present, self._failures = set[str](), dict[str, str]()
-        self._state = self._successor = self._stopping = ""
-        self._yielded = self._restarting = self._released = self.ending = False
+        self._present, self._state, self._phase = set[str](), "", site_state.Phase.MANAGED
         self.started_at = self.stepped_at = self._changed_at = clock()
-        self._led_at = self._next_job_at = -math.inf
+        self.duties = Duties(
+            config, self.server, self.standing, pause=self.pause, events=events, changed=self.announce, clock=clock
+        )
         self.view: View | None = None
-        self.switchover: tuple[str, float] | None = None
-        self.running: Decision | None = None
         self.decision = no_action("begins", "pgha-agent has just started")
 
     @property
     def error(self) -> str:
         """Why the agent cannot work; empty if it can."""
-        return self._failures.get("step") or self._failures.get("record", "")
+        return self.duties.failures.get("step") or self.duties.failures.get("record", "")
 
     def wake(self) -> None:
         """Take the next step soon, because something has changed."""
@@ -110,21 +102,9 @@ class Agent:
         self._stepper.wake()
 
     def announce(self) -> None:
-        """Tell the others of a pause before the caller acts on it."""
+        """Tell the others of a change, such as a pause, before the caller acts on it."""
         self._compose()
         self.wake()
-
-    def _attempt(self, what: str, work: Callable[[], object]) -> bool:
-        """Log a failure once, until it changes."""
-        try:
-            work()
-        except (PghaError, OSError) as error:
-            if self._failures.get(what) != (text := one_line(error)):
-                self.events.log("failed", f"{what} failed: {text}", level=ERROR, alert=True, what=what)
-            self._failures[what] = text
-            return False
-        self._failures.pop(what, None)
-        return True
 
     def _compose(self) -> View | None:
         """Derive the heartbeat from the last step and the latest probes, send it, and place the VIPs."""
@@ -137,22 +117,24 @@ class Agent:
             failure = failure or (self._own.failure if running and o.own.token == self._own.report.token else "")
             holds = decide.may_be_primary(o.record, o.name) if o.config.term else standing.role is Role.PRIMARY
             serves = self._state in ("primary", "unknown") and o.own.postgres is Postgres.PRIMARY
-            able = self._probes.sound and not (paused or failure or self.error or self.standing.is_out or self.ending)
+            able = self._probes.sound and not (
+                paused or failure or self.error or self.standing.is_out or self.duties.ending
+            )
             stands = conduct.is_eligible(o) and self.key.decides and not self.candidacy.rests(self.clock())
-            stands = stands and not self._released
+            stands = stands and not self._phase.forbids_start
             own = Beat(
                 o.own,
                 standing.role.value,
                 standing.term,
-                self._state,
-                write=serves and holds and not (failure or self._stopping or self.standing.is_out),
+                "starting" if self._state == "stopped" and self.duties.starts else self._state,
+                write=serves and holds and not (failure or self.duties.stopping or self.standing.is_out),
                 fit=able and (stands or serves),
                 priority=self.config.priority,
                 paused=paused,
                 failure=failure,
-                successor=self._successor,
-                yielding=self._yielded and o.own.postgres is Postgres.PRIMARY,
-                restarting=self._restarting,
+                successor=self.duties.successor,
+                yielding=self.duties.yielded and o.own.postgres is Postgres.PRIMARY,
+                restarting=self.duties.restarting,
                 streaming=bool((row := self._node.row) and row.streaming),
                 reads=self._own.reads,
                 reach=self._probes.reach,
@@ -185,15 +167,16 @@ class Agent:
         if (view := self._compose()) is None or view.own.paused:
             return LONGEST_PAUSE
         o, cause = view.o, view.own.failure
-        if o.own.postgres is Postgres.PRIMARY and not self._yielded:
+        if o.own.postgres is Postgres.PRIMARY and not self.duties.yielded:
             cause = cause or conduct.why_primary_must_stop(
                 view, self.clock() - max(self.key.answered_at, self.started_at)
             )
             cause = cause or ("its data is not verified" if self.standing.is_out and o.config.term else "")
         if cause and self._node.postmaster and self.server.processes.includes(self._node.postmaster):
-            if cause != self._stopping:
-                self._stopping = cause
-                self._decided(Decision(Action.STOP, "ailing" if view.own.failure else "cut_off", cause))
+            stop = Decision(Action.STOP, "ailing" if view.own.failure else "cut_off", cause)
+            if stop != self.duties.stopping:
+                self.duties.stopping = stop
+                self._decided(stop)
                 self._compose()
             self.server.processes.signal_all(signal.SIGKILL)
         calm = len(view.fresh) == len(view.silences) and self._probes.sound
@@ -201,129 +184,12 @@ class Agent:
 
     def _keep_state_file(self) -> float:
         if (o := self._o) and not self.pause.on:
-            self._attempt("record", lambda: self.standing.follow(o, self.server))
+            self.duties.attempt("record", lambda: self.standing.follow(o, self.server))
         return RETRY_SECONDS
 
     def _decided(self, decision: Decision) -> None:
         self.decision = decision
         self.events.decided(decision, None)
-
-    def _begin(self, decision: Decision, work: Callable[[], object]) -> Decision:
-        """Run a start or a shutdown in the background, unless one is running or has just ended."""
-
-        def job() -> None:
-            began = self.clock()
-            try:
-                if self._attempt(decision.action.value, work):
-                    milliseconds = round((self.clock() - began) * 1000)
-                    self.events.log(
-                        "done", decision.action.value, action=decision.action.value, milliseconds=milliseconds
-                    )
-                else:
-                    self._next_job_at = self.clock() + RETRY_SECONDS
-            finally:
-                self.running = None
-                self.wake()
-
-        if self.running is None and self.clock() >= self._next_job_at:
-            self.running = decision
-            threading.Thread(target=job, name=decision.action.value, daemon=True).start()
-        return self.running or decision
-
-    def _may_start(self) -> bool:
-        forbidden = self.standing.is_out or self.pause.on or self.ending
-        return not (forbidden or site_state.read().phase.forbids_start)
-
-    def _starts_in_place(self, o: Observation, now: float) -> bool:
-        """Return whether this stopped node is to start as the primary, in its own term.
-
-        That is so after the operator's order, on a single node, and after a crash with a subscription, which may have
-        confirmed rows that no standby has (docs/adr/subscriptions.md).
-        """
-        processes, standing = self.server.processes, self.standing.record
-        if o.own.postgres is not Postgres.STOPPED or not self._may_start() or o.record.data is not Data.COMPLETE:
-            return False
-        if not decide.may_be_primary(o.record, o.name) or ledger.term_has_ended(o) or processes.is_standby():
-            return False
-        crashed = standing.boot == self._boot and now - self._led_at < RESTART_SECONDS and not self._stopping
-        subscribes = crashed and Path(self.server.settings.subscribes_file).exists() and processes.has_pid_file()
-        return conduct.is_ordered(o) or len(o.policy.nodes) == 1 or subscribes
-
-    def _when_stopped(self, view: View, now: float) -> Decision:
-        o, server = view.o, self.server
-        if self.standing.is_out or not decide.may_run(o):
-            return no_action("out", "the data on this node is not a verified copy of the primary")
-        if self._restarting:
-            start = Decision(Action.START_PRIMARY, "own_reign", "this node holds the term")
-        elif now - self._led_at < QUIET_SECONDS and not o.primary_runs and conduct.successors(view):
-            return no_action("offering", "PostgreSQL is stopped; waiting for another node to take over")
-        else:
-            start = Decision(Action.START_STANDBY, "standby_down", "PostgreSQL is not running")
-        if not self._may_start():
-            return no_action("held", "PostgreSQL must not be started on this node now")
-        primary = start.action is Action.START_PRIMARY
-        return self._begin(start, lambda: server.start(as_primary=primary, may_start=self._may_start))
-
-    def _hand_over(self, target: str) -> None:
-        def proceed() -> None:
-            view = self.view
-            if view is None or self.switchover is None or self.pause.on:
-                raise PghaError("The switchover was cancelled.")
-            if blocker := conduct.switchover_blocker(view, target):
-                raise PghaError(f"Nothing was stopped: {blocker}.")
-            self._successor = target
-            self._compose()
-
-        def yielded() -> None:
-            self._yielded = True
-            self._compose()
-
-        try:
-            self.server.hand_over(target, proceed, yielded)
-        except PghaError:
-            self.switchover, self._successor = None, ""
-            raise
-
-    def _when_primary(self, view: View, now: float) -> Decision:
-        o, better = view.o, [beat for beat in conduct.successors(view) if beat.reach]
-        unreached = self._durations.track("unreached", view.own.reach is False and bool(better), now)
-        if self.switchover is None and unreached > self.config.timing.client_network_timeout:
-            self.events.log("asked", "clients cannot reach this node", alert=True, wanted="switchover")
-            self.switchover = better[0].report.name, now + RESTART_SECONDS
-        if self.switchover and self.running is None:
-            target = self.switchover[0]
-            if blocker := conduct.switchover_blocker(view, target):
-                return no_action("cannot_hand", blocker)
-            offer = Decision(Action.OFFER, "switchover", f"handing over to {target}")
-            return self._begin(offer, lambda: self._hand_over(target))
-        if self._stopping:
-            return self.decision
-        if self.running:
-            return self.running
-        if not o.record.enforced.waits:
-            return no_action("alone", "running without a synchronous standby: only this node has the latest commits")
-        return no_action("leading", f"commits wait for {o.record.enforced.setting}")
-
-    def _when_standby(self, view: View) -> Decision:
-        o, own, server = view.o, view.own, self.server
-        if not decide.may_run(o):
-            stop = Decision(Action.STOP, "diverged", "this node may have WAL that the primary lacks")
-            return self._begin(stop, server.stop_standby)
-        if o.own.candidate and o.config.primary == o.name and o.config.term == o.record.term:
-            return Decision(Action.PROMOTE, "elected", f"this node has won term {o.config.term}")
-        if o.own.candidate:
-            return Decision(Action.CLAIM, "candidate", f"{own.misses}: asking for votes in term {o.record.term}")
-        if decide.is_bound_by_vote(o):
-            return no_action("voted", f"voted for {o.record.vote} in term {o.record.term}")
-        if not own.misses:
-            return no_action("following", f"{o.config.primary or 'no node'} is the primary")
-        if rival := self.candidacy.rival:
-            return no_action("gives_way", f"{own.misses}: leaving the election to {rival}")
-        if self.key.problem:
-            return no_action("no_etcd", f"{own.misses}, and etcd cannot decide. {self.key.problem}")
-        if conduct.could_win(view):
-            return Decision(Action.CLAIM, "claiming", f"{own.misses}: claiming the next term in etcd")
-        return no_action("no_majority", f"{own.misses}, but this node could not win an election now")
 
     def _observe(self, current: Ledger | None, now: float) -> Observation:
         fresh = self.heartbeats.fresh()
@@ -332,7 +198,7 @@ class Agent:
         o = self._node.observe(
             reports, Membership(frozenset({*fresh, self.config.name})), self.candidacy.seconds(now), leased=True
         )
-        if site_state.read().phase.unmanaged and o.own.postgres is not Postgres.STOPPED:
+        if self._phase.unmanaged and o.own.postgres is not Postgres.STOPPED:
             o = replace(o, own=replace(o.own, postgres=Postgres.UNMANAGED))
         self._probes.polled(o)
         status, row = self.server.processes.status(), self._node.row
@@ -364,26 +230,12 @@ class Agent:
         oldest = standing.term + 1 if o.record.data is Data.REBUILT else standing.term
         return o.record if not o.config.term and record.config.term < oldest else record
 
-    def _note_role(self, o: Observation, now: float) -> None:
-        before = self._o or o
-        if o.own.postgres is Postgres.PRIMARY and self._state != "starting":
-            self._led_at = now
-        if o.own.token and o.own.token != before.own.token:
-            self._stopping, self._yielded = "", False
-        if o.config.start and (o.config.term, o.config.start) != (before.config.term, before.config.start):
-            self.switchover, self._successor = None, ""
-            self._recorder.wake()
-        if self.switchover and now > self.switchover[1]:
-            self.events.log("given_up", "switchover aborted: it timed out", alert=True, wanted="switchover")
-            self.switchover = None
-        self._restarting = self._starts_in_place(o, now)
-
     def _step(self) -> None:
         reading, now = self.key.reading, self.clock()
         current = reading.ledger if reading else None
         # While it hands over to another site, the primary may stop minutes before a standby does.
-        paused, self._released = self.pause.on, site_state.read().phase.forbids_start
-        if paused or self._released:
+        paused, self._phase = self.pause.on, site_state.read().phase
+        if paused or self._phase.forbids_start:
             self.candidacy.end()
         if not paused:
             self.server.remove_lock_if_clean()
@@ -393,8 +245,11 @@ class Agent:
             if o.own.candidate:
                 reserve.release(Path(self.config.state_directory))
             o = self._node.act(o, self._next_record(o))
-        self._note_role(o, now)
+        before = self._o or o
+        self.duties.observed(o, before, now, starting=self._state == "starting")
         self._o = o
+        if (o.config.term, o.config.start) != (before.config.term, before.config.start):
+            self._recorder.wake()
         if (view := self._compose()) is None:
             return
         if paused:
@@ -408,20 +263,11 @@ class Agent:
         self.key.ask(
             reading, wanted, urgent=bool(view.own.misses) or current is None or len(view.fresh) < len(view.silences)
         )
-        if o.own.postgres is Postgres.PRIMARY:
-            self._decided(self._when_primary(view, now))
-        elif o.own.postgres is Postgres.STANDBY:
-            self._decided(self._when_standby(view))
-        elif o.own.postgres is Postgres.STOPPED:
-            self._decided(self._when_stopped(view, now))
-        else:
-            self._decided(
-                no_action("unmanaged", "PostgreSQL belongs to a standby cluster, or runs in single-user mode")
-            )
+        self._decided(self.duties.perform(view, now, rival=self.candidacy.rival, problem=self.key.problem))
 
     def step(self) -> float:
         """Observe and act once, and return the seconds until the next time. They grow while nothing changes."""
-        if not self._attempt("step", self._step):
+        if not self.duties.attempt("step", self._step):
             return RETRY_SECONDS
         self.stepped_at, node, o = self.clock(), self._node, self._o
         receiver = node.row.receiver if node.row else None

@@ -145,7 +145,10 @@ def rival(view: View, able_for: float, claimed_for: float) -> str:
         stands = name in view.last and view.last[name].report.candidate
         if claimed_for < CLAIM_SECONDS or (stands and view.silences[name] <= view.timing.sync_standby_timeout):
             return name
-    better = [beat.report.name for beat in successors(view) if _rank(view, beat) > _rank(view, view.own)]
+    last = view.fresh.get(o.config.primary)
+    returns = last and last.role != "out" and not last.paused and last.state in ("starting", "standby")
+    others = [*successors(view), *([last] if last and returns and last.report.postgres is not Postgres.PRIMARY else [])]
+    better = [beat.report.name for beat in others if _rank(view, beat) > _rank(view, view.own)]
     return better[0] if better and able_for < DEFER_SECONDS else ""
 
 

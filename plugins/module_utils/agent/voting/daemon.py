@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import functools
 import signal
-import socket
 import threading
 from collections.abc import Callable
 from dataclasses import replace
@@ -22,7 +20,7 @@ from ...runtime.sd_notify import SystemdNotifier
 from ..config import Config
 from ..core.model import FenceStatus, Witness
 from ..runtime import report as of_pair
-from ..runtime.control_socket import Answer, ControlSocket, Verb
+from ..runtime.control_socket import Answer, ControlService, ControlSocket, Verb
 from ..runtime.daemon import STACK_BYTES
 from ..runtime.events import EventLog
 from ..runtime.handlers import REQUEST_SECONDS
@@ -75,9 +73,9 @@ class Verbs:
             "fence_device": "unknown",
             "etcd": {"members": dict(key.reader.serving), "problem": key.problem},
             "decision": of_pair.of_decision(agent.decision, now - agent.events.decided_at),
-            "wanted": "switchover" if agent.switchover else "",
+            "wanted": "switchover" if agent.duties.switchover else "",
             "switched_over": own.write and agent.candidacy.planned == view.o.config.term,
-            "running": [job.action.value] if (job := agent.running) else [],
+            "running": [job.action.value] if (job := agent.duties.running) else [],
             "error": agent.error,
             "missing_addresses": agent.heartbeats.transport.missing(),
             "looked_ago": round(now - agent.stepped_at, 3),
@@ -87,11 +85,7 @@ class Verbs:
         }
 
     def _events(self, request: dict[str, Any]) -> Answer:
-        since = request.get("since", 0)
-        return {
-            "events": self._agent.events.since(since if isinstance(since, int) else 0),
-            "status": self._status(request),
-        }
+        return {"events": self._agent.events.since(request.get("since")), "status": self._status(request)}
 
     def _write(self, _request: dict[str, Any]) -> Answer:
         return {"write": self._agent.view is not None and self._agent.view.own.write}
@@ -106,8 +100,7 @@ class Verbs:
         agent = self._agent
         if agent.pause.on != on:
             agent.pause.set(on)
-            text = "pgha-agent takes no action until it is resumed" if on else "pgha-agent is active again"
-            agent.events.log("paused" if on else "resumed", text, alert=True)
+            agent.events.paused(on=on)
             agent.announce()
         return {"paused": on}
 
@@ -123,10 +116,10 @@ class Verbs:
         if not view.own.write:
             raise PghaError("This node is not the primary.", next_step="run the command on the primary")
         target = request.get("target") or next((beat.report.name for beat in conduct.successors(view)), "")
-        if agent.switchover and agent.switchover[0] != target:
+        if agent.duties.switchover and agent.duties.switchover[0] != target:
             raise PghaError("A switchover is in progress.", next_step="pgha-agent status")
         answer = self._asked("switchover")
-        agent.switchover = (
+        agent.duties.switchover = (
             str(target),
             agent.clock() + (seconds if isinstance(seconds, int | float) else REQUEST_SECONDS),
         )
@@ -139,7 +132,7 @@ class Verbs:
         return answer
 
     def _cancel(self, _request: dict[str, Any]) -> Answer:
-        self._agent.switchover = None
+        self._agent.duties.switchover = None
         return {"done": True}
 
     def _command(self, name: str, command: Callable[..., None], **options: bool) -> Answer:
@@ -154,35 +147,19 @@ def serve(agent: Agent, notifier: SystemdNotifier, stopped: threading.Event) -> 
     """Run the agent. Stopping it changes nothing: PostgreSQL and the VIPs stay as they are."""
     verbs, loop = Verbs(agent), Loop()
     control = ControlSocket(Path(agent.config.run_directory), verbs.reading, verbs.changing)
-
-    def drop(opened: socket.socket) -> None:
-        loop.forget(opened.fileno())
-        control.drop(opened)
-
-    def answer(opened: socket.socket) -> None:
-        if events := control.serve(opened):
-            loop.watch(opened.fileno(), functools.partial(answer, opened), events)
-        else:
-            drop(opened)
-
-    def accept() -> None:
-        for opened in control.accept(agent.clock()):
-            loop.watch(opened.fileno(), functools.partial(answer, opened))
-
-    loop.watch(control.listener.fileno(), accept)
+    clients = ControlService(control, loop, agent.clock)
     agent.events.log("started", "pgha-agent started", role=agent.standing.record.role.value)
     for worker in agent.workers:
         worker.start()
     notifier.ready()
     while not stopped.is_set():
         loop.sleep(ALIVE_SECONDS)
-        for late in control.late(agent.clock()):
-            drop(late)
+        clients.drop_late()
         if agent.clock() - agent.stepped_at < LONGEST_STEP_SECONDS:
             notifier.alive()
         notifier.status(agent.error or agent.decision.text)
     # At system shutdown PostgreSQL has just stopped, which the others must hear.
-    agent.ending, ends = True, agent.clock() + STOP_DETECTION_SECONDS
+    agent.duties.ending, ends = True, agent.clock() + STOP_DETECTION_SECONDS
     notifier.stopping()
     while agent.clock() < ends:
         loop.sleep(ends - agent.clock())

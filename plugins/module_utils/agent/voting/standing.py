@@ -50,12 +50,13 @@ class Standing:
     """The state file. Any thread may call the methods.
 
     :ivar record: its content.
+    :ivar boot: identifies the current boot.
     """
 
     def __init__(self, config: Config, boot: str) -> None:
         directories = config.state_directory, config.run_directory
         self._file = RecordFile(Path(directories[0]), Path(directories[1]), f"{config.cluster}/{config.name}")
-        self._name, self._boot, self._lock = config.name, boot, threading.RLock()
+        self._name, self.boot, self._lock = config.name, boot, threading.RLock()
         found = self._file.recover()
         if not self._file.path.exists():
             forget_election(*directories)
@@ -78,7 +79,7 @@ class Standing:
         if self.is_out or decide.may_run(o):
             return self.record
         proven = not decide.doubt(o.record)
-        return StateRecord(o.config.term or self.record.term, Role.OUT, self._boot, was_primary=True, may_rejoin=proven)
+        return StateRecord(o.config.term or self.record.term, Role.OUT, self.boot, was_primary=True, may_rejoin=proven)
 
     def _save(self, record: StateRecord) -> None:
         if record != self.record:
@@ -93,9 +94,9 @@ class Standing:
             if self.is_out or not config.start or server.store.record() != o.record:
                 return
             if config.primary != o.name:
-                self._save(StateRecord(config.term, Role.STANDBY, self._boot))
+                self._save(StateRecord(config.term, Role.STANDBY, self.boot))
             elif o.own.postgres is Postgres.PRIMARY:
-                self._save(StateRecord(config.term, Role.PRIMARY, self._boot, sync_required=o.record.enforced.waits))
+                self._save(StateRecord(config.term, Role.PRIMARY, self.boot, sync_required=o.record.enforced.waits))
 
     def _force(self, view: View, server: Server) -> None:
         site_state.refuse_start()
@@ -103,7 +104,7 @@ class Standing:
             raise PghaError(f"{others[0]} is the primary, and its pgha-agent responds.", next_step="run switchover.yml")
         term = _next_term(view, self.record)
         server.store.update(lambda record: election.forced(record, self._name, term))
-        self._save(StateRecord(server.store.record().term, Role.PRIMARY, self._boot, forced=True))
+        self._save(StateRecord(server.store.record().term, Role.PRIMARY, self.boot, forced=True))
 
     def init(self, view: View, server: Server) -> None:
         """Begin the first term of a new or restored cluster."""
@@ -134,7 +135,7 @@ class Standing:
             seen = self.seen_with(view.o)
             if automatic and seen.role is not Role.OUT:
                 raise PghaError("An election needs the data of this node.", next_step=STATUS)
-            self._save(seen if automatic else StateRecord(self.record.term, Role.OUT, self._boot))
+            self._save(seen if automatic else StateRecord(self.record.term, Role.OUT, self.boot))
             server.store.update(decide.rebuilt)
 
     def join(self, view: View, server: Server) -> None:
@@ -146,7 +147,7 @@ class Standing:
                 raise PghaError("pgha-agent on the primary does not respond.", next_step=STATUS)
             server.store.update(lambda record: replace(decide.rebuilt(record), stray=False))
             records.remove(server.instance.lock)
-            self._save(StateRecord(max(terms), Role.STANDBY, self._boot))
+            self._save(StateRecord(max(terms), Role.STANDBY, self.boot))
 
     def forget(self, view: View, server: Server, *, stop: bool) -> None:
         """Give up the role for the operator. The data then counts as unverified, and the next step stops a primary."""

@@ -19,7 +19,7 @@ from ...agent.control.operation import DONE, OperationTracker
 from ...agent.monitor.sessions import START_OPTIONS
 from ...common.errors import PghaError
 from ...common.wait import wait_until
-from ...model.manager import Commits
+from ...model.config import Mode
 from ...postgres.pooler import checkpoints
 from ...runtime import records
 from ..config import NodeConfig
@@ -30,7 +30,6 @@ from .base import Manager, Report, Switchover, shut_down, systemctl, wait_for, w
 
 UNIT = "pgha-agent.service"
 PAUSED_SECONDS, SWITCHOVER_SECONDS, FAILOVER_SECONDS = 100.0, 900.0, 60.0
-ADMITTED = (Commits.ALL, Commits.QUORUM, Commits.CANDIDATE)
 JOIN_SECONDS = 10.0
 """An agent that has just started has no heartbeat from the primary yet."""
 
@@ -107,7 +106,8 @@ class AgentManager(Manager):
 
         def admitted() -> bool:
             members = facts.view_of(self._ask("status")).members
-            return any(one.name == standby and one.streaming and one.commits in ADMITTED for one in members)
+            streaming = (member for member in members if member.name == standby and member.streaming)
+            return any(member.has_caught_up(Mode.SYNC, election=True) for member in streaming)
 
         wait_for(admitted, self.wait_seconds, f"{standby} is not the synchronous standby")
 

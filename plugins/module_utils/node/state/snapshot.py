@@ -16,6 +16,7 @@ from typing import Any
 
 from ...common.settings_file import known_fields
 from ...model.backups import BackupState
+from ...model.capabilities import is_pair
 from ...model.config import Mode
 from ...model.manager import Member, Membership
 from ...model.report import ManagerReport
@@ -71,7 +72,7 @@ class ManagerView:
     def of(cls, report: ManagerReport, mode: Mode, **rest: Any) -> ManagerView:
         """Return the view of a cluster manager that runs, with the members and candidates of its report."""
         standbys = (one for one in report.members if not one.promoted)
-        election = report.agent is not None and len(report.members) != 2
+        election = report.agent is not None and not is_pair(len(report.members))
         candidates = [one.name for one in standbys if one.promotable and one.has_caught_up(mode, election=election)]
         members = {one.name: _presence(one) for one in report.members}
         return cls(running=True, candidates=candidates if report.quorum else [], members=members, report=report, **rest)

@@ -31,7 +31,7 @@ GONE = Contact(without_wal_for=6, answers=False, unrouted_for=5, connected=False
 def beat(name, postgres=None, **more):
     postgres = postgres or (Postgres.PRIMARY if name == "a" else Postgres.STANDBY)
     report = Report(name, RECORD, postgres, f"{name}1")
-    return Beat(report, **{"fit": True, "write": postgres is Postgres.PRIMARY, **more})
+    return Beat(report, **{"fit": True, "state": postgres.value, "write": postgres is Postgres.PRIMARY, **more})
 
 
 def view(own, *others, silent=None, **observed):
@@ -95,6 +95,13 @@ def test_the_named_node_goes_first_and_then_priority_and_wal(primary, other, riv
 
     assert conduct.rival(seen, able_for=0, claimed_for=60) == rival
     assert conduct.rival(seen, able_for=conduct.DEFER_SECONDS, claimed_for=60) == ""
+
+
+def test_after_a_restart_of_all_nodes_the_last_primary_gets_a_moment_to_start():
+    starting = beat("a", Postgres.STOPPED, state="starting", fit=False)
+
+    assert conduct.rival(view(beat("b"), starting), able_for=0, claimed_for=60) == "a"
+    assert conduct.rival(view(beat("b"), starting), able_for=conduct.DEFER_SECONDS, claimed_for=60) == ""
 
 
 def test_a_claim_is_respected_for_as_long_as_its_candidate_stands():
