@@ -77,6 +77,36 @@ def test_a_rewind_keeps_the_wal_from_the_redo_position_that_the_primary_has_remo
         busy.assert_equal(new, old)
 
 
+def test_a_primary_that_has_ended_as_a_standby_before_its_first_checkpoint_is_rewound():
+    # With archiving, a promotion renames the last segment of the old timeline.
+    with busy.small_segments("wal_keep_size = 1GB", "archive_command = 'false'") as first:
+        old = first.standby("old")
+        old.stop()
+        old.start("archive_mode = on")
+        new = old.standby("new")
+        # They throttle the checkpoint that follows the promotion.
+        first.sql("CREATE TABLE dirty AS SELECT generate_series(1, 200000)")
+        busy.wait_for_replay(first, old)
+        first.kill()
+        busy.promote(old)
+        busy.advance(old, 1, checkpoint=False)
+        busy.wait_for_replay(old, new)
+        busy.promote(new, "pgha_old")
+        old.sql("INSERT INTO ledger DEFAULT VALUES")
+        old.kill()
+        (old.data / "standby.signal").touch()
+        old.start()
+        old.stop()
+        control = pgdata.control(old.data, old.bin)
+        assert (control.timeline, control.reached_timeline) == (1, 2)
+
+        with busy.load(new):
+            result = as_owner(busy.work, busy.arguments(old, new))
+            assert (result["decision"], result.get("rewind_failed")) == ("rewind", None)
+            busy.stream(old, new)
+        busy.assert_equal(new, old)
+
+
 def test_a_running_standby_that_passes_the_position_of_the_primary_has_not_diverged(monkeypatch):
     with busy.small_segments("wal_keep_size = 1GB") as primary:
         node, inspect = primary.standby(), pgdata.target
