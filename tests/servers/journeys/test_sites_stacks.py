@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.sites import must_be_standby_cluster, must_follow
 
-pytestmark = pytest.mark.on("sites_pacemaker", "sites_patroni")
+pytestmark = pytest.mark.on("sites_pacemaker", "sites_patroni", "sites_three")
 
 
 def test_deploy(sites):

@@ -125,6 +125,21 @@ _SPARE = "pgha_vote:\n  hosts:\n" + "".join(
     for name, number in (("vote1", 19), ("db4", 14), ("db5", 15))
 )
 """Hosts that can be a witness or a node. The journey gives them their groups."""
+_FIVE_IN_ZONES = """
+all:
+  vars: {pgha_haproxy: true, pgha_pgbouncer: true, pgha_pgpool: true}
+pgha_database:
+  hosts:
+    db1: {pgha_zone: north}
+    db2: {pgha_zone: north}
+    db3: {pgha_zone: south}
+    db4: {pgha_zone: south, ansible_host: {prefix}.0.14}
+    db5: {pgha_zone: west, ansible_host: {prefix}.0.15}
+pgha_proxy:
+  vars: {ansible_become: true}
+  hosts:
+    proxy1: {ansible_host: {prefix}.0.21}
+"""
 _PROXY_HOSTS = guides.example("guides/proxies.md", "p1:", {"192.0.2.": "{prefix}.0."})
 _REPLICAS = guides.example("guides/replicas.md", "r1:", {"192.0.2.": "{prefix}.0."})
 _HAPROXY_ON_WITNESS = """
@@ -295,6 +310,8 @@ _OTHERS = {
         Example("vote", additions=(_SPARE,), variables={"pgha_firewall": True, "pgha_memory": "1GB"}),
         commit=releases.RELEASE_0_4_0,
     ),
+    "zones": Setup(Example("three", additions=(_FIVE_IN_ZONES,), variables={"pgha_memory": "1GB"})),
+    "sites_three": Setup(Example("three"), Example("three")),
 }
 
 
