@@ -213,13 +213,14 @@ def serves_reads(view: View) -> bool:
 def vips(view: View) -> tuple[frozenset[str], frozenset[str]]:
     """Return the kinds of VIP that this node must hold, and those that it may keep but must not add.
 
-    A stopped primary keeps the write VIP until another node is promoted: a refused client retries immediately, while
-    one that gets no reply waits a full second.
+    A stopped primary keeps the write VIP until another node has won: a refused client retries immediately, while
+    one that gets no reply waits a full second. The winner adds it only after its promotion.
     """
     o, own = view.o, view.own
     hold, keep = {"read"} if own.reads else set(), set()
     if own.write:
         hold |= {"write"} if o.config.admitted or _readers(view) else {"write", "read"}
     elif view.fresh and o.own.postgres is not Postgres.STANDBY and not own.failure:
-        keep = set() if any(beat.write for beat in view.fresh.values()) else {"write"}
+        latest = max((beat.report.record.config for beat in (own, *view.fresh.values())), key=lambda one: one.term)
+        keep = {"write"} if latest.primary == o.name else set()
     return frozenset(hold), frozenset(keep)
