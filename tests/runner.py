@@ -28,7 +28,7 @@ EVERY_RUN = ("patroni", "vote", "pacemaker", "keepalived", "three")
 """`make test` leaves out their long steps, unless it is their turn in the rotation."""
 ROTATION = (
     *("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade"),
-    *("vote_from_0_4_0", "ordinary_days", "whole_life", "cloud", "sites_mixed"),
+    *("vote_from_0_4_0", "ordinary_days", "whole_life", "cloud", "sites_mixed", "tutorial"),
 )
 LIMIT_MINUTES = 84
 CLEANUP_SECONDS = 120
