@@ -85,6 +85,7 @@ def test_a_dump_brings_the_application_and_leaves_what_belongs_to_the_new_cluste
 
 def test_the_connection_strings_are_those_of_a_deploy():
     found = {"pgpool": None, "pgbouncer": None, "haproxy": None, "nodes": {"db1": "192.0.2.11"}, "port": 5432}
+    found |= {"replicas": {}, "delayed": {}}
     values = {
         "databases": [{"name": "shop", "owner": "shop", "state": "present"}],
         "users": [],

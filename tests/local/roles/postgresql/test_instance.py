@@ -23,7 +23,7 @@ def written(tmp_path_factory):
     play = {
         "vars": {"__postgresql_version": "15", **OF_RELEASE_0_4_0},
         "vars_files": [str(role / kind / "main.yml") for role in roles for kind in ("defaults", "vars")],
-        "tasks": [show("[__postgresql_instance, __failover_agent_config.instance]")],
+        "tasks": [show("[__postgresql_instance, __failover_agent_shared.instance]")],
     }
     [values] = evaluate(tmp_path_factory.mktemp("play"), play)
     return values

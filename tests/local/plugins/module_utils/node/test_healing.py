@@ -46,7 +46,8 @@ def _pair():
 def rejoin(old, new, directory, **more):
     """Make an attempt with the default pgha_rejoin, without the delay before it; return the ledger."""
     given = busy.arguments(old, new, user="copier", catalog_user="rewinder", **more)
-    manager = SimpleNamespace(read=lambda **_: (None, plan.Situation(True)), leave=lambda **_: None, join=lambda: None)
+    view = SimpleNamespace(primary="n2")
+    manager = SimpleNamespace(read=lambda **_: (view, plan.Situation(True)), leave=lambda **_: None, join=lambda: None)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(plan, "_has_passed", lambda *_: True)
         patch.setattr(data, "archive_of", lambda _cluster: None)

@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
-from ansible_collections.pgha.cluster.plugins.module_utils.quorum import election
+from ansible_collections.pgha.cluster.plugins.module_utils.quorum import decide, election
 from ansible_collections.pgha.cluster.plugins.module_utils.quorum.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
@@ -274,7 +274,7 @@ def test_a_standby_that_was_promoted_by_hand_is_stopped_and_stays_out(node):
     assert "while another node is the primary" in node.must("monitor", NOT_RUNNING)
     assert not Processes(node.server.data).all()
     node.must("start", ERROR)
-    assert operator.doubt(node.store.record())
+    assert decide.doubt(node.store.record())
 
 
 def test_a_former_primary_that_still_archives_after_a_switchover_becomes_a_standby(node):
