@@ -42,7 +42,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.provision import on_
 
 RESULTS, PAGE = PROJECT / "tests" / "bench" / "results" / "faults.jsonl", PROJECT / "docs" / "fault-matrix.md"
 GENERATED = "<!-- make bench-faults writes the rest of this page. -->"
-EVERY_FAULT, HUNG_DISK = ("pacemaker", "cloud", "patroni"), ("keepalived", "vote")
+EVERY_FAULT, HUNG_DISK = ("pacemaker", "cloud", "three", "patroni"), ("keepalived", "vote")
 PROXIES, VIP_HOLDER = "proxies", "holder of the VIP"
 STACKS = (*EVERY_FAULT, *HUNG_DISK, PROXIES)
 DISKS = {ONE_DISK: ("/var",), WAL_DISK: ("/var", "/wal"), MACHINES: ()}
