@@ -34,6 +34,7 @@ def test_two_zones_are_refused(cluster):
 
 
 def test_commits_wait_for_another_zone(cluster, application):
+    cluster.zones = NORTH, SOUTH, WEST
     must_deploy_and_start(application)
     assert confirming(cluster, cluster.primary()) == {*SOUTH, *WEST}
     survives = cluster.status()["survives"]

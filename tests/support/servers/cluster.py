@@ -60,6 +60,7 @@ class Cluster:
     :ivar vips: its VIPs by kind.
     :ivar database: its database nodes; a test that adds one updates this.
     :ivar watched: other lab nodes that are also observed.
+    :ivar zones: the nodes of each zone. Commits do not wait for the primary's own.
     :ivar preamble: SQL that runs before each direct query, for settings that not every PostgreSQL version knows.
     :ivar after_restore: called when a restore has discarded the rows that were written since the save.
     :ivar has_operator: after a fault, the playbooks that status advises are run. Otherwise it must heal by itself.
@@ -74,6 +75,7 @@ class Cluster:
         variables = {"ansible_ssh_common_args": self.ssh_options, **example.extra_variables()}
         self.playbooks = Playbooks(self.inventory, variables)
         self.stack = STACKS[example.storage or self.settings["pgha_stack"]]
+        self.zones: tuple[tuple[str, ...], ...] = ()
         self.cluster_name: str = self.settings["pgha_cluster_name"]
         self.vips: Mapping[str, str] = self.settings.get("pgha_virtual_addresses", {})
         self.database = self.group("pgha_database")
@@ -218,7 +220,8 @@ class Cluster:
         wanted = "async" if self.playbooks.variables.get("pgha_replication_mode") == "async" else "sync"
         synchronous = [name for name in self.database if f"{name.lower()} streaming {wanted}" in standbys]
         quorum = {name for name in self.database if f"{name.lower()} streaming quorum" in standbys}
-        enough = quorum == streaming or (synchronous if wanted == "async" else len(synchronous) == 1)
+        elsewhere = {name for name in streaming if not any({name, primary} <= set(zone) for zone in self.zones)}
+        enough = quorum == elsewhere or (synchronous if wanted == "async" else len(synchronous) == 1)
         if streaming != set(self.database) - {primary} or not enough:
             return f"expected all standbys streaming, and one of them {wanted} or all a quorum: {standbys}"
         places = {self.write: [primary], self.replication: [primary], self.read: [*synchronous, *quorum] or [primary]}
