@@ -134,6 +134,12 @@ def successors(view: View) -> list[Beat]:
     return sorted(fit, key=lambda beat: _rank(view, beat), reverse=True)
 
 
+def _is_returning(primary: Beat) -> bool:
+    """Return whether the last primary is starting as a standby, and so may soon stand for election."""
+    starts = primary.state in ("starting", "standby") and primary.report.postgres is not Postgres.PRIMARY
+    return starts and primary.role != "out" and not primary.paused
+
+
 def rival(view: View, able_for: float, claimed_for: float) -> str:
     """Return the node to which this one leaves the election for now.
 
@@ -145,9 +151,9 @@ def rival(view: View, able_for: float, claimed_for: float) -> str:
         stands = name in view.last and view.last[name].report.candidate
         if claimed_for < CLAIM_SECONDS or (stands and view.silences[name] <= view.timing.sync_standby_timeout):
             return name
-    last = view.fresh.get(o.config.primary)
-    returns = last and last.role != "out" and not last.paused and last.state in ("starting", "standby")
-    others = [*successors(view), *([last] if last and returns and last.report.postgres is not Postgres.PRIMARY else [])]
+    others = successors(view)
+    if (last := view.fresh.get(o.config.primary)) and _is_returning(last):
+        others.append(last)
     better = [beat.report.name for beat in others if _rank(view, beat) > _rank(view, view.own)]
     return better[0] if better and able_for < DEFER_SECONDS else ""
 

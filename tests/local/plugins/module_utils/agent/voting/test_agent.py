@@ -17,7 +17,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting import daemon, server
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting.agent import Agent
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting.server import settings_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Commits
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
@@ -193,7 +192,7 @@ def test_a_standby_without_its_agent_leaves_the_quorum_so_that_the_other_can_tak
     three.deploy()
     three.stop("c")
     three.until_it_leads("a", '"b"')
-    record = Store(settings_of(three.configs["b"])).record
+    record = Store(server.settings_of(three.configs["b"])).record
     three.until(lambda: len(record().config.quorums) == 1 and "c" not in record().config.admitted, "b knows that")
 
     three.servers["a"].sql("INSERT INTO t VALUES (1)")

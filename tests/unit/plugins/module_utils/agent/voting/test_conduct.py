@@ -144,6 +144,7 @@ def test_a_stopped_primary_keeps_the_write_vip_until_it_has_a_successor():
     assert conduct.vips(view(beat("a"))) == ({"write"}, set())
     assert conduct.vips(view(stopped)) == (set(), {"write"})
     won = replace(RECORD, term=6, config=replace(CONFIG, term=6, primary="b"))
+    assert conduct.vips(view(stopped, Beat(Report("b", won, Postgres.PRIMARY), write=True))) == (set(), set())
     # The winner is not promoted yet. It would add the VIP while this node removes it.
     assert conduct.vips(view(stopped, Beat(Report("b", won, Postgres.STANDBY)))) == (set(), set())
     assert conduct.vips(view(Beat(Report("a", won, Postgres.STOPPED)))) == (set(), set())
