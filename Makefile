@@ -75,7 +75,7 @@ demo-down: venv ## Remove the demo's lab and its data
 	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
-test: venv programs ## The checks, five set-ups on lab servers, and one in rotation (ROTATION=set-up); without root, only the checks
+test: venv programs ## The checks, three nodes on lab servers, and two set-ups in rotation (ROTATION=set-up); without root, only the checks
 	@python -m tests.runner $(if $(ROTATION),--rotation $(ROTATION))
 
 .PHONY: test-setups

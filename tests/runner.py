@@ -24,8 +24,8 @@ from .support.servers.setups import SETUPS
 PROJECT = Path(__file__).resolve().parents[1]
 BUILD = PROJECT / "build"
 CHECKS, MOLECULE = "checks", "molecule"
-EVERY_RUN = ("patroni", "vote", "pacemaker", "keepalived", "three")
-"""`make test` leaves out their long steps, unless it is their turn in the rotation."""
+EVERY_RUN, PAIRS = "three", ("pacemaker", "vote", "patroni", "keepalived")
+"""`make test` runs one of the pairs. It leaves out their long steps, unless it is their turn in the rotation."""
 ROTATION = (
     *("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade"),
     *("vote_from_0_4_0", "ordinary_days", "whole_life", "cloud", "sites_mixed", "tutorial"),
@@ -157,9 +157,13 @@ def _git(*arguments: str) -> str:
     return subprocess.run(["git", *arguments], cwd=PROJECT, capture_output=True, text=True, check=True).stdout.strip()
 
 
-def default_jobs(rotating: str) -> list[Job]:
-    """Return the jobs of `make test`. The longest go first, so that both lanes end together."""
-    short = [job_of(name, whole=False) for name in EVERY_RUN if name != rotating]
+def default_jobs(turn: int, rotating: str | None = None) -> list[Job]:
+    """Return the jobs of `make test`. The longest go first, so that both lanes end together.
+
+    :param turn: selects the pair, and the set-up in rotation unless that is named.
+    """
+    rotating = rotating or ROTATION[turn % len(ROTATION)]
+    short = [job_of(name, whole=False) for name in (PAIRS[turn % len(PAIRS)], EVERY_RUN) if name != rotating]
     return [job_of(CHECKS, whole=False), job_of(rotating), *short]
 
 
@@ -184,7 +188,7 @@ def main() -> int:
         jobs = [job_of(name) for name in everything if name not in done]
         notes += [f"Passed earlier on this commit: {', '.join(done)}"] if done else []
     else:
-        jobs = default_jobs(options.rotation or ROTATION[int(_git("rev-list", "--count", "HEAD")) % len(ROTATION)])
+        jobs = default_jobs(int(_git("rev-list", "--count", "HEAD")), options.rotation)
         deadline = began + LIMIT_MINUTES * 60
     if os.geteuid() != 0:
         left_out = [job.name for job in jobs if job.name != CHECKS]

@@ -40,8 +40,9 @@ def test_a_job_that_the_time_limit_ends_has_failed_whatever_an_earlier_run_left(
     assert reason in said and said.endswith("0 passed, 1 failed")
 
 
-def test_each_turn_of_the_rotation_runs_every_stack_once():
-    for turn in runner.ROTATION:
-        jobs = {job.name: job.argv for job in runner.default_jobs(turn)}
-        assert jobs.keys() == {"checks", "pacemaker", "vote", "three", "keepalived", "patroni", turn}
-        assert turn in runner.SETUPS and f"setup(name='{turn}')" in jobs[turn]
+def test_each_run_has_three_nodes_and_any_four_in_a_row_have_every_streaming_stack():
+    runs = [{job.name: job.argv for job in runner.default_jobs(turn)} for turn in range(len(runner.ROTATION) + 3)]
+    for turn, whole in enumerate(runner.ROTATION):
+        assert runs[turn].keys() >= {"checks", "three", whole}
+        assert whole in runner.SETUPS and f"setup(name='{whole}')" in runs[turn][whole]
+        assert set().union(*runs[turn : turn + 4]) >= {"pacemaker", "vote", "keepalived", "patroni"}
