@@ -20,6 +20,8 @@ NO_STANDBY = (27, 56, 68)
 """Exit statuses of pgBackRest: no host for a standby, no connection to one, and a standby that does not catch up."""
 WAL_TIMEOUT = 82
 """That of WAL which is not archived in time, or not replayed by the standby."""
+OLD_CHECKPOINT = "does not match pg_control timeline"
+"""pgBackRest says this if it has connected before the first checkpoint after a promotion, which can take minutes."""
 _BAD_PAGE = re.compile(r"(?:invalid page checksums? found|page misalignment) in file (?:([^/]+):)?/")
 TYPES = {"full": "full", "differential": "diff", "incremental": "incr"}
 
@@ -56,18 +58,28 @@ def _record_node(config: BackupConfig, tool: PgBackRest, backups: Sequence[Backu
         tool.must("annotate", f"--set={backups[-1].label}", f"--annotation={NODE_ANNOTATION}={node}")
 
 
+def _copy(tool: PgBackRest, words: Sequence[str], kind: str, progress: Progress) -> None:
+    try:
+        tool.copy(words, f"{kind} backup", progress)
+    except PgBackRestError as error:
+        if OLD_CHECKPOINT not in (error.said or ""):
+            raise
+        # The start of that attempt has completed the checkpoint.
+        tool.copy(words, f"{kind} backup", progress)
+
+
 def _backup(config: BackupConfig, tool: PgBackRest, kind: str, progress: Progress) -> str:
     began = time.monotonic()
     words = ["backup", f"--type={TYPES[kind]}", "--no-expire-auto"]
     source = "a standby" if config.standbys else "the primary"
     try:
-        tool.copy([*words, "--backup-standby"] if config.standbys else words, f"{kind} backup", progress)
+        _copy(tool, [*words, "--backup-standby"] if config.standbys else words, kind, progress)
     except PgBackRestError as error:
         behind = error.code == WAL_TIMEOUT and "standby" in (error.said or "")
         if not config.standbys or not (behind or error.code in NO_STANDBY):
             raise
         source = "the primary, because no standby was available"
-        tool.copy(words, f"{kind} backup", progress)
+        _copy(tool, words, kind, progress)
     catalog = tool.catalog()
     made = catalog.backups[-1]
     if made.damaged:

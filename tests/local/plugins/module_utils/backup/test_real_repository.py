@@ -72,6 +72,21 @@ def test_a_change_of_the_stanza_waits_for_the_lock_of_the_archiver(monkeypatch):
             as_owner(upgrade_locked_stanza, primary.directory, None)
 
 
+def test_a_backup_can_begin_before_the_first_checkpoint_after_a_promotion(monkeypatch):
+    with archiving(monkeypatch) as (primary, config):
+        # Their replay leaves the dirty pages that throttle that checkpoint.
+        primary.sql("CREATE TABLE dirty AS SELECT generate_series(1, 200000)")
+        primary.kill()
+        (primary.data / "standby.signal").touch()
+        primary.start()
+        primary.sql("SELECT pg_promote()")
+        assert pgdata.control(primary.data, primary.bin).timeline == 1
+
+        as_owner(back_up, config)
+
+        assert len(labels()) == 1
+
+
 def test_a_bad_page_is_reported_with_its_node_and_the_last_clean_backup_stays(monkeypatch):
     with archiving(monkeypatch) as (primary, alone):
         primary.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) AS n", "CREATE INDEX i ON t (n)")
