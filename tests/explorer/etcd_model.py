@@ -318,7 +318,8 @@ class Cluster(ocf_model.Cluster):
             rest = tuple(other for other in etcd.held if other != write)
             key = write[2] if write[1] == etcd.key else etcd.key
             yield Step(f"the write of {name} reaches etcd", _with(world, held=rest, key=key))
-        if name in etcd.outdated:
+        # pgha-agent refuses to leave while its PostgreSQL is a primary.
+        if name in etcd.outdated and (name in self.guards.policy.nodes or node not in world.primaries()):
             yield self._deployed(_with(world, outdated=etcd.outdated.replace(name, "")), node)
 
     def _deployed(self, world: World, node: Node) -> Step[World]:
