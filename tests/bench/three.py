@@ -95,7 +95,7 @@ def measure(name: str, runs: int) -> Iterator[Figure]:
             _use_quorum_commit(cluster)
         application.stop()
         for _run in range(runs):
-            yield Figure(label, "Commits per second", round(_commits_per_second(application)), "redundancy")
+            yield Figure(label, "Commits per second", round(_commits_per_second(application)), "throughput")
         application.resume()
         chosen = {**FAULTS, **(STANDBY_FAULTS if ours else {"Switchover": _switch_patroni})}
         for fault in list(chosen) * runs:
@@ -117,6 +117,7 @@ def main() -> None:
     run, figures = results.this_run(), [figure for name in names for figure in measure(name, runs)]
     print(f"\nWrite outage [s]\n\n{results.table(figures, 'outage')}")
     print(f"\nFrom the end of the fault to redundancy [s]\n\n{results.table(figures, 'redundancy')}")
+    print(f"\n{results.table(figures, 'throughput')}")
     if len(names) == len(ROWS) and runs >= 3:
         results.publish("three", run, figures)
 
