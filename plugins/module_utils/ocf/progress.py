@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping
 
+from ..common.durations import Durations
 from ..common.timeouts import DEFAULT, hang_seconds
 from ..postgres.local.backlog import Backlog
 from ..postgres.local.poll import Row
@@ -17,6 +18,8 @@ from ..quorum.model import Sender
 FAR_BEHIND_BYTES = 4 * MAX_FLUSH_LAG_BYTES
 """A standby that falls this far behind another one does not keep up until it is close again. Commits, or a failover,
 would wait too long for it."""
+RELOAD_SECONDS = 0.5
+"""A WAL sender that runs has read a new setting by then."""
 
 
 class Standbys:
@@ -29,6 +32,17 @@ class Standbys:
         self._flushed: dict[str, int] = {}
         self._far: set[str] = set()
         self._since: dict[str, tuple[str, int]] = {}
+        self._durations, self._suspended_at = Durations(), dict[str, int]()
+
+    def _keeps_place(self, row: Row, name: str, position: int, now: float) -> bool:
+        """Once a sender has ignored that it was dropped, this holds until its position changes."""
+        dropped = f'"{name.lower()}"' not in row.setting
+        if (
+            self._durations.track(name, dropped and row.senders[name.lower()].sync_state == "sync", now)
+            > RELOAD_SECONDS
+        ):
+            self._suspended_at[name] = position
+        return self._suspended_at.get(name) == position
 
     def observe(self, row: Row, tokens: Mapping[str, str], now: float) -> dict[str, Sender]:
         """Take one poll into account.
@@ -59,5 +73,6 @@ class Standbys:
                 row.position - position <= MAX_FLUSH_LAG_BYTES,
                 now - self._kept_up.get(name, self._began),
             )
-            found[name] = Sender(position, close, stalled_for, position >= self._since[name][1])
+            caught_up = position >= self._since[name][1]
+            found[name] = Sender(position, close, stalled_for, caught_up, self._keeps_place(row, name, position, now))
         return found

@@ -203,12 +203,14 @@ class Sender:
     :ivar close: it lags so little that commits can wait for it.
     :ivar stalled_for: the seconds since it last kept up.
     :ivar caught_up: it has all WAL that existed when the primary first saw its token.
+    :ivar keeps_place: its WAL sender is suspended, and has not read that another standby is the synchronous one.
     """
 
     flushed: int | None = None
     close: bool = False
     stalled_for: float = 0.0
     caught_up: bool = False
+    keeps_place: bool = False
 
 
 @dataclass(frozen=True)

@@ -52,6 +52,9 @@ def wanted(o: Observation) -> Quorum:
     joining = [name for name in nodes if _follows(o, name) and _sender(o, name).close]
     voters = [name for name in nodes if name in (*present, *joining) and _keeps_up(o, name)]
     voters = [name for name in voters if not o.policy.share_zone(o.name, name)] or voters
+    if voters:
+        # With one name, PostgreSQL would go on waiting for that sender. With ANY, the first reply is enough.
+        voters = [name for name in nodes if name in voters or _sender(o, name).keeps_place]
     if not voters and nodes and o.policy.mode == "strict":
         voters = present or list(o.record.enforced.voters if o.policy.etcd else ())
     return Quorum(tuple(voters), waits=bool(voters) and o.policy.mode != "async")

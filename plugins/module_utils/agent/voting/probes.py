@@ -57,6 +57,7 @@ class Probes:
         self._upstream = UpstreamWatch(self._commit_on_primary, slow, clock)
         self._primary, self._received, self._answers, self._unrouted_since = "", 0, True, math.inf
         self._advanced_at = self._polled_at = clock()
+        self._term = 0
         self.reach: bool | None = None
         self.sound = False
         pings = Worker("primary", self._ping_primary), Worker("reach", self._ping_targets)
@@ -100,6 +101,9 @@ class Probes:
 
         :param probing: the primary may be asked to commit.
         """
+        if o.config.term != self._term:
+            self._term = o.config.term
+            self._upstream.forget()
         row, now = self._node.row, self._clock()
         able = probing and self.sound and o.own.postgres is Postgres.STANDBY
         return Contact(

@@ -52,6 +52,10 @@ class UpstreamWatch:
         """Call this after each poll of the standby. A catalog lock of the primary makes the probe's login wait."""
         self._locked = self._asked_at < math.inf and catalog_is_locked(standby)
 
+    def forget(self) -> None:
+        """Start over for another primary. A probe that still runs has asked the former one."""
+        self._asked_at, self._advanced_at = math.inf, self._clock()
+
     def observe(self, received: int | None) -> float:
         """Return for how long the primary is known to have made no progress.
 

@@ -46,3 +46,17 @@ def test_a_new_run_of_a_standby_has_to_catch_up_again():
     assert standbys.observe(row(10, b=10), {"b": "1"}, 1)["b"].caught_up
     assert not standbys.observe(row(20, b=10), {"b": "2"}, 2)["b"].caught_up
     assert standbys.observe(row(30, b=20), {"b": "2"}, 3)["b"].caught_up
+
+
+def test_a_suspended_wal_sender_keeps_the_synchronous_place_until_it_moves():
+    standbys = Standbys(0)
+
+    def keeps_place(now, setting, state, flushed=10):
+        senders = {"b": WalSender(1, flushed, sync_state=state), "c": WalSender(2, 20)}
+        found = standbys.observe(Row(False, setting, True, 20, senders=senders), {"b": "1", "c": "1"}, now)
+        return found["b"].keeps_place
+
+    assert not any(keeps_place(now, '"b"', "sync") for now in (1, 2))
+    assert [keeps_place(now, '"c"', "sync") for now in (3, 4)] == [False, True]
+    assert keeps_place(5, 'ANY 1 ("b", "c")', "quorum")
+    assert not keeps_place(6, 'ANY 1 ("b", "c")', "quorum", flushed=20)

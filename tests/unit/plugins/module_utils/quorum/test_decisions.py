@@ -60,6 +60,12 @@ def test_only_strict_mode_keeps_a_lost_standby_and_waits_after_a_failover(mode, 
     assert decide.quorum(seen_by("b", "ab", mode=mode)).setting == setting.replace("b", "a")
 
 
+@pytest.mark.parametrize(("keeps_place", "setting"), [(False, '"c"'), (True, 'ANY 1 ("b", "c")')])
+def test_a_stalled_standby_stays_listed_while_postgresql_would_wait_for_it_alone(keeps_place, setting):
+    senders = {"b": Sender(1, stalled_for=9, keeps_place=keeps_place), "c": Sender(9, close=True)}
+    assert primary.wanted(seen_by("a", "abc", senders=senders)).setting == setting
+
+
 def test_with_three_nodes_a_new_primary_waits_from_its_first_commit():
     assert decide.quorum(seen_by("b", "abc")).setting == 'ANY 1 ("a", "c")'
 
