@@ -29,6 +29,7 @@ from .standing import Standing
 
 QUIET_SECONDS = 3.0
 """A stopped primary leaves the election to the others for this long, before it starts as a standby."""
+OFFERING = no_action("offering", "PostgreSQL is stopped; waiting for another node to take over")
 
 
 class Duties:
@@ -128,7 +129,7 @@ class Duties:
         if self.restarting:
             start = Decision(Action.START_PRIMARY, "own_reign", "this node holds the term")
         elif now - self._led_at < QUIET_SECONDS and not o.primary_runs and conduct.successors(view):
-            return no_action("offering", "PostgreSQL is stopped; waiting for another node to take over")
+            return OFFERING
         else:
             start = Decision(Action.START_STANDBY, "standby_down", "PostgreSQL is not running")
         if not self._may_start():
@@ -162,6 +163,9 @@ class Duties:
             raise
 
     def _when_primary(self, view: View, now: float) -> Decision:
+        if self.yielded:
+            # The shutdown may have ended since the poll.
+            return self.running or OFFERING
         o, better = view.o, [beat for beat in conduct.successors(view) if beat.reach]
         unreached = self._durations.track("unreached", view.own.reach is False and bool(better), now)
         if self.switchover is None and unreached > self._config.timing.client_network_timeout:
