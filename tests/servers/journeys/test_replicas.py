@@ -5,10 +5,11 @@
 
 import contextlib
 import shlex
+import time
 
 import psycopg
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, write_outage
 from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
@@ -19,6 +20,8 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 pytestmark = pytest.mark.on("replicas", "replicas_patroni")
 REPLICAS, REPLICA_PORT, READ_PORT = ("r1", "r2"), 5002, 5001
+PAUSE_SECONDS = 4
+"""The servers of a lab share one disk, on which a single commit can take a second."""
 SENDERS = "SELECT application_name, sync_state FROM pg_stat_replication WHERE application_name ~ 'replica' ORDER BY 1"
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots WHERE slot_name ~ 'replica'"
 
@@ -43,12 +46,15 @@ def must_follow(cluster):
 
         wait_until(streams, 180, f"{name} streams from {primary.name}")
     cluster.wait_replayed(primary, cluster.lab["r1"])
-    assert cluster.must_sql(primary, SENDERS).split() == [f"pgha__replica_{name}|async" for name in REPLICAS]
+    # What a replica publishes may be from before its stream was ended.
+    senders = [f"pgha__replica_{name}|async" for name in REPLICAS]
+    wait_until(lambda: cluster.must_sql(primary, SENDERS).split() == senders, 30, f"the primary has {senders}")
 
 
 def must_not_have_failed(run):
     failed = [attempt for attempt in run.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
     assert not failed, failed[:3]
+    assert write_outage(list(run.traffic.ledger()), run.fault_time, time.monotonic()) < PAUSE_SECONDS
 
 
 def test_deploy_without_replicas(cluster, application):
@@ -62,7 +68,7 @@ def test_deploy_without_replicas(cluster, application):
 
 def test_replicas_are_added_under_load(cluster, application):
     before = cluster.instances()
-    with application.step("adding replicas") as run:
+    with application.step("adding replicas", answer_seconds=100.0) as run:
         output = cluster.playbooks.must("deploy").output
         run.must_stay(1)
         must_not_have_failed(run)
