@@ -3,16 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A pair of release 0.4.0 grows and shrinks under load, each time by an edit and one playbook. Writes never fail."""
 
-import time
-
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, write_outage
 from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps, upgrades
 
 pytestmark = pytest.mark.on(long=["growth"])
-PAUSE_SECONDS = 4
-"""A primary that waited until it had given a standby up would pause for longer."""
 
 
 @pytest.fixture(scope="session")
@@ -47,9 +42,7 @@ def change(application, arrange):
             arrange(nodes, witness)
             cluster.database, cluster.watched = tuple(nodes.split()), ()
             run.must_stay(1)
-            ledger = list(run.traffic.ledger())
-            assert {attempt.outcome for attempt in ledger} == {Outcome.ACKNOWLEDGED}
-            assert write_outage(ledger, run.fault_time, time.monotonic()) < PAUSE_SECONDS
+            run.must_not_have_paused()
         after = cluster.instances()
         assert all(after[name] == before[name] for name in before.keys() & after.keys())
         assert etcd_steps.member_ids(cluster, run.primary).keys() == {*nodes.split(), *witness.split()}

@@ -5,11 +5,9 @@
 
 import contextlib
 import shlex
-import time
 
 import psycopg
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, write_outage
 from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
@@ -20,8 +18,6 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 pytestmark = pytest.mark.on("replicas", "replicas_patroni")
 REPLICAS, REPLICA_PORT, READ_PORT = ("r1", "r2"), 5002, 5001
-PAUSE_SECONDS = 4
-"""The servers of a lab share one disk, on which a single commit can take a second."""
 SENDERS = "SELECT application_name, sync_state FROM pg_stat_replication WHERE application_name ~ 'replica' ORDER BY 1"
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots WHERE slot_name ~ 'replica'"
 
@@ -51,12 +47,6 @@ def must_follow(cluster):
     wait_until(lambda: cluster.must_sql(primary, SENDERS).split() == senders, 30, f"the primary has {senders}")
 
 
-def must_not_have_failed(run):
-    failed = [attempt for attempt in run.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
-    assert not failed, failed[:3]
-    assert write_outage(list(run.traffic.ledger()), run.fault_time, time.monotonic()) < PAUSE_SECONDS
-
-
 def test_deploy_without_replicas(cluster, application):
     listed = cluster.inventory / "more_0.yml"
     aside = listed.rename(cluster.work / listed.name)
@@ -71,7 +61,7 @@ def test_replicas_are_added_under_load(cluster, application):
     with application.step("adding replicas", answer_seconds=100.0) as run:
         output = cluster.playbooks.must("deploy").output
         run.must_stay(1)
-        must_not_have_failed(run)
+        run.must_not_have_paused()
     assert cluster.instances() == before
     assert "replicas, HAProxy" in output and "the delayed replica r2" in output
     must_follow(cluster)
@@ -110,7 +100,7 @@ def test_a_frozen_replica_holds_back_neither_commits_nor_a_switchover(cluster, a
     with application.step("frozen replica") as run, faults.frozen(cluster.lab["r1"]):
         application.wait_busy()
         run.must_stay(1)
-        must_not_have_failed(run)
+        run.must_not_have_paused()
     with application.step("switchover, frozen replica") as run, faults.frozen(cluster.lab["r1"]):
         cluster.playbooks.must("switchover")
         assert cluster.primary().name != run.primary.name

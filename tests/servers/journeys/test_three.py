@@ -3,10 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_three under load: any one node may fail, and every acknowledged commit is on two machines all the time."""
 
-import time
-
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, write_outage
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults, sickness
 from ansible_collections.pgha.cluster.tests.support.operations import steps
@@ -15,8 +12,6 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 on = pytest.mark.on
 pytestmark = on("three")
-TOLERANCE_SECONDS = 5
-"""A primary that waited until it had given a standby up would pause for longer."""
 
 
 def standbys_of(cluster, primary):
@@ -61,9 +56,7 @@ def test_the_loss_of_a_standby_costs_no_pause(cluster, application):
             wait_until(lambda: len(cluster.standbys(run.primary)) == 1, 90, "the primary has given the standby up")
             run.writes_return(steps.OUTAGE_SECONDS)
             must_wait_for_a_standby(cluster)
-            ledger = list(run.traffic.ledger())
-            assert write_outage(ledger, run.fault_time, time.monotonic()) < TOLERANCE_SECONDS - 1
-            assert {attempt.outcome for attempt in ledger} == {Outcome.ACKNOWLEDGED}
+            run.must_not_have_paused()
         run.must_stay(1)
     must_wait_for_a_standby(cluster)
 

@@ -12,11 +12,14 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import State
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome, State
 
 from ..clients.traffic import Traffic
 from ..servers.cluster import Cluster
 from ..servers.lab import Server, wait_until
+
+PAUSE_SECONDS = 4
+"""A primary that waited until it had given a standby up would pause for longer."""
 
 
 @dataclass
@@ -100,6 +103,13 @@ class FaultRun:
         terms = self.traffic.terms_since(0)
         assert {name for name, _term in terms} == {self.primary.name}, f"writes were accepted by {terms}"
         assert len(terms) == 1, f"PostgreSQL on the primary was restarted or promoted again: {terms}"
+
+    def must_not_have_paused(self) -> None:
+        """Fail if a commit was not acknowledged, or clients have waited for one as long as for a lost standby."""
+        failed = [attempt for attempt in self.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
+        assert not failed, failed[:3]
+        outage = self.traffic.outages(self.fault_time)[0]
+        assert outage < PAUSE_SECONDS, f"no commit for {outage:.1f} s"
 
     def came_back(self, server: Server) -> bool:
         """Return whether a node that was down since the fault is back; fencing powers it on again."""
