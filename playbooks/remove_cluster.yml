@@ -86,6 +86,7 @@
         with:
           cluster: "{{ pgha_config.cluster_name }}"
           instance: "{{ __postgresql_instance }}"
+          gives_back: "{{ __postgresql_gives_back }}"
           slots: >-
             {{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '')
             + pgha_topology.replicas.values() | map(attribute='slot') }}

@@ -32,6 +32,12 @@
       # A minimal installation has no iproute2 yet, and so reports no interfaces.
       when: inventory_hostname not in groups['pgha_vote'] | default([]) and ansible_facts.interfaces | default([]) | length > 0
 
+    - name: Check the programs and the configuration of PostgreSQL
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: inspect
+      when: inventory_hostname in groups['pgha_database'] and not pgha_config.service
+
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"

@@ -22,6 +22,9 @@ DOCUMENTATION:
     roles:
       description: The cluster's database roles.
       type: list
+    prefix:
+      description: The prefix of an own build, or empty.
+      type: str
 
 EXAMPLES: |
   - name: Check the arguments of the role postgresql

@@ -84,9 +84,9 @@ def vrrp_instances(
         return plan.instances(name, servers, addresses, virtual, int(first))
 
 
-def problems_of_layout(version: Any, data: Any, wal: Any, roles: Iterable[Any]) -> list[str]:
+def problems_of_layout(version: Any, data: Any, wal: Any, roles: Iterable[Any], prefix: Any = "") -> list[str]:
     """Return what is wrong with the arguments of the role ``postgresql``."""
-    return list(layout_problems(str(version), str(data), str(wal or ""), list(map(str, roles))))
+    return list(layout_problems(str(version), str(data), str(wal or ""), list(map(str, roles)), str(prefix)))
 
 
 def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any]) -> dict[str, Any]:

@@ -70,9 +70,10 @@ options:
         description:
           - What the path is. V(touched) is a file that another program writes, and is never read or replaced.
           - V(private) is a data directory. It is not created, and its group may keep read access.
+          - V(owned) is a directory that is left as it is if it has the owner, such as a home directory.
           - V(certificate) is the pair C(<path>.key), which gets the mode, and C(<path>.crt).
         type: str
-        choices: [file, directory, private, touched, certificate, absent]
+        choices: [file, directory, owned, private, touched, certificate, absent]
         default: file
       block:
         description: The content is a marked block among the lines of others. A new one goes to this end of the file.

@@ -26,8 +26,9 @@ SHARED = (
     "pgha_client_networks", "pgha_clone_max_rate", "postgresql_bin_directory", "postgresql_cluster",
     "postgresql_config_directory", "postgresql_data_directory", "postgresql_hba", "postgresql_ident",
     "postgresql_limits", "postgresql_monitor_user", "postgresql_packages_from", "postgresql_password_file",
-    "postgresql_pgdg_key", "postgresql_pgdg_mirror", "postgresql_port", "postgresql_replication_user",
-    "postgresql_rewind_user", "postgresql_tablespace_directories", "postgresql_version", "postgresql_wal_directory",
+    "postgresql_pgdg_key", "postgresql_pgdg_mirror", "postgresql_port", "postgresql_prefix",
+    "postgresql_replication_user", "postgresql_rewind_user", "postgresql_tablespace_directories", "postgresql_version",
+    "postgresql_wal_directory",
 )  # fmt: skip
 """A replica that lacks one of these variables takes the first node's, which may be set only for that group."""
 PER_REPLICA = 2

@@ -24,10 +24,11 @@ from ..common.errors import PghaError
 from ..common.files import edit, write_atomically
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import properties_of, show
+from ..common.system.users import as_owner
 from ..common.wait import wait_until
 from ..model.backups import SECOND
-from ..postgres import pgdata
-from ..postgres.config import plain
+from ..postgres import pgdata, provision
+from ..postgres.config import plain, relocation
 from ..postgres.gateway import Session
 from ..postgres.instance import PASSWORD_FILE, Instance
 from ..postgres.model import State
@@ -38,6 +39,8 @@ from .managers.agent import AgentManager
 JOURNAL = Path("/var/lib/pgha-removal")
 """Exists on the primary from just before its shutdown until it runs again."""
 UNITS = Path("/etc/systemd/system")
+OWN_COMMANDS = "pgha-commands.conf"
+"""The drop-in with which the unit runs a PostgreSQL that is not in Debian's places."""
 AGENT, AGENT_STATE = Path("/usr/bin/pgha-agent"), "/var/lib/pgha-agent"
 STOP_SECONDS = 3600.0
 MANAGERS = (
@@ -137,8 +140,7 @@ class Removal:
         self._disable(MANAGERS)
         if pgdata.postmaster_pid(instance.data) is not None:
             # In maintenance mode, no cluster manager stops it.
-            stop = ("stop", "-D", str(instance.data), "--mode=fast", f"--timeout={STOP_SECONDS:.0f}")
-            self._run("runuser", "-u", instance.owner, "--", instance.program("pg_ctl"), *stop)
+            provision.stop(instance, self.runner)
         wait_until(lambda: not pgdata.in_use(instance.data), time.monotonic() + 60, "PostgreSQL has stopped")
 
     def stop_standby(self, instance: Instance) -> None:
@@ -161,8 +163,19 @@ class Removal:
         self._remove_vips(vips)
         self._set_aside([Path(AGENT_STATE)])
 
-    def free_primary(self, instance: Instance, slots: Sequence[str]) -> None:
-        """Restart the primary under systemd, and drop the slots that would retain WAL for the standbys."""
+    def _give_back(self, instance: Instance) -> None:
+        """Put the configuration where a PostgreSQL without Debian's tools has it, and where ``pg_ctl -D`` finds it."""
+        self._stop(instance)
+        as_owner(relocation.give_back, instance)
+        edit(UNITS / f"{instance.unit}.d/{OWN_COMMANDS}", partial(relocation.in_data_directory, instance))
+        self._delete([instance.config])
+        self.done.append(f"moved the configuration into {instance.data}")
+
+    def free_primary(self, instance: Instance, slots: Sequence[str], *, gives_back: bool = False) -> None:
+        """Restart the primary under systemd, and drop the slots that would retain WAL for the standbys.
+
+        :param gives_back: the configuration goes into the data directory.
+        """
         if not plain.is_plain(instance.config):
             if not JOURNAL.exists():
                 if not pgdata.in_use(instance.data) or self._state(instance) is not State.PRIMARY:
@@ -174,8 +187,12 @@ class Removal:
             (UNITS / f"{instance.unit}.d/pgha.conf").unlink(missing_ok=True)
             plain.configure(instance.config, instance.data)
             self.done.append("removed the cluster from the configuration of PostgreSQL")
+        if gives_back and instance.config.exists():
+            self._give_back(instance)
         self._run("systemctl", "daemon-reload")
-        self._run("systemctl", "enable", "postgresql.service")
+        # postgresql.service starts only what is in Debian's places.
+        is_packaged = not (UNITS / f"{instance.unit}.d/{OWN_COMMANDS}").exists()
+        self._run("systemctl", "enable", "postgresql.service" if is_packaged else instance.unit)
         self._run("systemctl", "start", instance.unit)
         wait_until(lambda: self._accepts_writes(instance), time.monotonic() + STOP_SECONDS, "PostgreSQL accepts writes")
         JOURNAL.unlink(missing_ok=True)

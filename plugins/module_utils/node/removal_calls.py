@@ -45,12 +45,12 @@ def withdraw(cluster: str, instance: Instance, vips: list[str]) -> Result:
 
 
 @acts
-def free_primary(cluster: str, instance: Instance, slots: list[str], token: str) -> Result:
+def free_primary(cluster: str, instance: Instance, slots: list[str], token: str, *, gives_back: bool = False) -> Result:
     """Restart the primary under systemd. Detached, so that PostgreSQL starts again even if the controller is lost."""
 
     def job() -> Result:
         removal = Removal(cluster, run)
-        removal.free_primary(instance, slots)
+        removal.free_primary(instance, slots, gives_back=gives_back)
         return _result(removal)
 
     # The token is the key: the result of an interrupted run says nothing about a cluster that was deployed since.

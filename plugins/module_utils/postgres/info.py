@@ -292,7 +292,8 @@ def observe(instance: Instance, runner: Runner = run) -> dict[str, Any]:
         offline |= {"running": True, "role": "not answering", "problem": said}
         return _with_wal(offline, data_directory, bin_directory, control, runner)
     found = _with_wal(running(control, results), data_directory, bin_directory, control, runner)
-    restart_pending = found["restart_pending"] + pgdata.outdated(pid) + process_limits.pending(pid)
+    outdated = pgdata.outdated(pid, bin_directory / "postgres")
+    restart_pending = found["restart_pending"] + outdated + process_limits.pending(pid)
     return {**found, **on_disk, **unarchived, "restart_pending": restart_pending, "configured": values}
 
 

@@ -38,14 +38,17 @@ def replays(data_directory: Path) -> bool:
     return Processes(data_directory).status() == "starting"
 
 
-def outdated(pid: int) -> list[str]:
-    """Return whether the executable or a library was replaced since the process started; empty if unreadable."""
+def outdated(pid: int, wanted: Path | None = None) -> list[str]:
+    """Return whether the executable or a library was replaced since the process started; empty if unreadable.
+
+    :param wanted: the executable of the next start. A minor update of an own build may be in another directory.
+    """
     try:
         maps = Path(f"/proc/{pid}/maps").read_text(encoding="utf-8", errors="replace")
         program = str(Path(f"/proc/{pid}/exe").readlink())
     except OSError:
         return []
-    if program.endswith(" (deleted)"):
+    if program.endswith(" (deleted)") or (wanted and wanted.exists() and program != str(wanted.resolve())):
         return [UPDATE]
     return [LIBRARIES] if LIBRARY_REPLACED.search(maps) else []
 

@@ -11,15 +11,57 @@ import time
 from pathlib import Path
 
 from ..common.calls import Result, acts, reads
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.files import FileSpec, sync
-from ..common.runner import as_user, output_of, run
+from ..common.runner import Runner, as_user, output_of, run
 from ..common.system.hardware import MEMORY_LIMITS, memory_bytes
+from ..common.system.users import as_owner
 from ..common.wait import wait_until
-from . import conninfo, pgdata
-from .config import inherited, sizing
+from . import conninfo, own_build, pgdata
+from .config import inherited, plain, relocation, sizing
 from .config.start_guard import PERMIT, PROGRAM, StartGuard
 from .instance import Instance
+
+STOP_SECONDS = 3600
+
+
+@reads
+def inspect(*, instance: Instance, is_own_build: bool) -> Result:
+    """Refuse programs that the cluster cannot run on, and a configuration that it cannot take over."""
+    if is_own_build:
+        own_build.verify(instance)
+    if obstacle := relocation.obstacle(instance):
+        raise PghaError(f"PostgreSQL cannot be set up on this node: {obstacle}. {UNCHANGED}")
+    return {}
+
+
+@acts
+def copy_configuration(*, instance: Instance, check_mode: bool) -> Result:
+    """Copy the configuration of an adopted server out of its data directory, if it is there."""
+    due = relocation.is_due(instance)
+    if due and not check_mode:
+        FileSpec(instance.config, instance.owner, instance.owner, 0o755, None).apply()
+        as_owner(relocation.copy_out, instance)
+    return {"changed": due}
+
+
+@acts
+def take_over(*, instance: Instance) -> Result:
+    """Stop a server that the operator has started, and remove the configuration that was copied out of its data."""
+    was_running, moving = _is_running(instance), (instance.config / relocation.JOURNAL).exists()
+    output_of(["systemctl", "stop", instance.unit], f"{instance.unit} did not stop.", timeout=STOP_SECONDS)
+    # With the start guard in place, it is the cluster manager that has started it.
+    if _is_running(instance) and plain.is_plain(instance.config):
+        stop(instance)
+    if moving:
+        as_owner(relocation.remove_originals, instance)
+    return {"changed": moving or was_running != _is_running(instance)}
+
+
+def stop(instance: Instance, runner: Runner = run) -> None:
+    """Shut a running server down cleanly."""
+    argv = [instance.program("pg_ctl"), "stop", "-D", str(instance.data), "--mode=fast", f"--timeout={STOP_SECONDS}"]
+    output_of(argv, "PostgreSQL did not stop.", timeout=STOP_SECONDS + 30, runner=as_user(runner, instance.owner))
 
 
 def _disk(storage: Path) -> int:
@@ -43,8 +85,10 @@ def read_capacity(*, storage: Path, settings_file: Path, adopted: bool = False) 
         "disk": _disk(storage),
         "settings": sizing.parse(settings_file.read_text(encoding="utf-8") if settings_file.is_file() else ""),
     }
-    read = inherited.of_adopted if adopted else inherited.read
-    return {"capacity": capacity, "inherited": read(settings_file.parent.parent)}
+    config = settings_file.parent.parent
+    # In check mode, a configuration in the data directory has not been copied here.
+    read = inherited.of_adopted if adopted and (config / relocation.MAIN).exists() else inherited.read
+    return {"capacity": capacity, "inherited": read(config)}
 
 
 def _initialise(data: Path, initdb: list[str]) -> None:

@@ -75,7 +75,9 @@ def restart_if_needed(*, check_mode: bool) -> Result:
             return {}
         if not check_mode:
             server.configure(FOLLOWING)
-        updated = UPDATE in pgdata.outdated(pgdata.postmaster_pid(config.data) or 0)
+        updated = UPDATE in pgdata.outdated(
+            pgdata.postmaster_pid(config.data) or 0, config.instance.binaries / "postgres"
+        )
         reasons = server.pending_settings() + ([UPDATE] if updated else [])
         if reasons and not check_mode:
             with config.exclusive():

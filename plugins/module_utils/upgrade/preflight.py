@@ -35,7 +35,9 @@ def running(deployed: Instance, new: Instance) -> dict[str, Any]:
         return {"role": "stopped"}
     port = int((data / "postmaster.pid").read_text(encoding="utf-8").splitlines()[3])
     program = Path(str(Path(f"/proc/{pid}/exe").readlink()).removesuffix(" (deleted)"))
-    instance = replace(deployed, bin_directory=str(program.parent), port=port)
+    # The settings files name the programs as the inventory does, which may be through a symbolic link.
+    binaries = deployed.binaries if deployed.binaries.resolve() == program.parent else program.parent
+    instance = replace(deployed, bin_directory=str(binaries), port=port)
     standby, config = as_owner(catalogs.ask, instance, "SELECT pg_is_in_recovery(), current_setting('config_file')")[0]
     instance = replace(instance, version=pgdata.data_version(data) or 0, config_directory=str(Path(config).parent))
     found = {"role": "standby" if standby else "primary", "places": asdict(instance)}
@@ -50,7 +52,7 @@ def _refuse_missing(new: Instance, extensions: Iterable[str]) -> None:
     if missing := [name for name in extensions if not (shared / "extension" / f"{name}.control").exists()]:
         raise PghaError(
             f"PostgreSQL {new.version} on this node lacks the extensions {', '.join(missing)}. {UNCHANGED}",
-            next_step=f"install their packages (postgresql-{new.version}-...) on every node, and run this again",
+            next_step=f"install them (the packages are postgresql-{new.version}-...) on every node, and run this again",
         )
 
 

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory. After an interruption,
 # the state file of pgha-agent shows the next run where to continue.
-- name: Stop the PostgreSQL instance that the distribution started
+- name: Take over a PostgreSQL that the operator has set up
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: stop_service
-  when: __common_agent_action != 'keep' and __common_agent_discovered.postgres.running | default(false)
+  when: __common_agent_action != 'keep' and __common_agent_discovered.postgres.role | default('none') != 'none'
 
 - name: Initialize the data directory
   ansible.builtin.include_role:

@@ -5,7 +5,8 @@ postgresql_cluster: main
 postgresql_port: 5432
 postgresql_data_directory: "/var/lib/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
 postgresql_config_directory: "/etc/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
-postgresql_bin_directory: "/usr/lib/postgresql/{{ postgresql_version }}/bin"
+postgresql_prefix: ""
+postgresql_bin_directory: "{{ __postgresql_prefix or '/usr/lib/postgresql/' ~ postgresql_version }}/bin"
 postgresql_password_file: /var/lib/postgresql/.pgpass
 postgresql_managed: true
 postgresql_taken_over: false

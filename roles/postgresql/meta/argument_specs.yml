@@ -29,9 +29,14 @@ argument_specs:
         type: path
         default: "/etc/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
         description: The configuration directory.
+      postgresql_prefix:
+        type: str
+        default: ""
+        description: >-
+          Where you have installed your own build of PostgreSQL, such as C(/opt/pgsql). No server or client package is then installed.
       postgresql_bin_directory:
         type: path
-        default: "/usr/lib/postgresql/{{ postgresql_version }}/bin"
+        default: "{{ __postgresql_prefix or '/usr/lib/postgresql/' ~ postgresql_version }}/bin"
         description: The directory of the PostgreSQL binaries.
       postgresql_password_file:
         type: path

@@ -7,6 +7,12 @@
       tags: [postgresql_configure]
   when: not postgresql_files_only and __postgresql_has_directories
 
+- name: Copy an adopted configuration out of the data directory
+  pgha.cluster._node:
+    call: postgres.provision.copy_configuration
+    with: {instance: "{{ __postgresql_instance }}"}
+  when: postgresql_taken_over and not postgresql_files_only
+
 - name: Write the configuration files, the passwords and the certificate
   pgha.cluster.place:
     files: >-

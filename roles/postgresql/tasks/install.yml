@@ -14,3 +14,10 @@
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __postgresql_packages }}"
+
+- name: Prepare a PostgreSQL that is not in the places of the packages
+  ansible.builtin.include_tasks:
+    file: own_places.yml
+    apply:
+      tags: [postgresql_install]
+  when: not __postgresql_is_packaged

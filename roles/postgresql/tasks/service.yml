@@ -16,6 +16,7 @@
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-start-permit.j2') }}"
       - {path: "{{ postgresql_config_directory }}/pgha-start-guard.conf", state: absent, only_if: "{{ not postgresql_managed }}"}
+      - {path: "{{ __postgresql_commands }}", state: absent, only_if: "{{ __postgresql_is_packaged }}"}
     services:
       - {name: "{{ __postgresql_units | first }}", start: false, only_if: "{{ postgresql_managed and __postgresql_deployed }}"}
       - {name: "{{ __postgresql_units | last }}", start: false, only_if: "{{ postgresql_managed and __postgresql_deployed }}"}

@@ -1,11 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# It has no PostgreSQL, but the user, the unit, and the directories of the socket and the log.
 __postgresql_common_packages: [postgresql-common]
-__postgresql_packages: "{{ __postgresql_own_packages + __postgresql_extra_packages }}"
+__postgresql_packages: >-
+  {{ (__postgresql_common_packages if __postgresql_prefix else __postgresql_server_packages) + __postgresql_helper_packages
+  + __postgresql_extra_packages }}
 __postgresql_extra_packages: "{{ postgresql_extra_packages | map('pgha.cluster._for_version', postgresql_version | string) }}"
-__postgresql_own_packages:
-  - "postgresql-{{ postgresql_version }}"
-  - "postgresql-client-{{ postgresql_version }}"
+__postgresql_server_packages: ["postgresql-{{ postgresql_version }}", "postgresql-client-{{ postgresql_version }}"]
+__postgresql_helper_packages:
   - python3-psycopg2
   - python3-cryptography
   # Debian only recommends it, and the logs of PostgreSQL, Pacemaker and pgBackRest would grow until the disk is full.
@@ -18,7 +20,8 @@ __postgresql_settings:
   listen_addresses: "*"
   port: "{{ postgresql_port }}"
   hba_file: "{{ postgresql_config_directory }}/pg_hba.conf"
-  unix_socket_directories: "{{ __postgresql_socket_directory }}"
+  # The clients of a build from source look in /tmp.
+  unix_socket_directories: "{{ __postgresql_socket_directory }}{{ ', /tmp' if __postgresql_prefix else '' }}"
   password_encryption: scram-sha-256
   ssl: true
   ssl_min_protocol_version: TLSv1.2

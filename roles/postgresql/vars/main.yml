@@ -3,6 +3,14 @@
 # False in check mode before the first deploy, when PostgreSQL is not installed yet.
 __postgresql_deployed: "{{ not ansible_check_mode or __postgresql_packages is subset((host_installed | default('')).split()) }}"
 
+__postgresql_prefix: "{{ (postgresql_prefix or '') | trim | regex_replace('/+', '/') | regex_replace('(?<=.)(/bin)?/?$', '') }}"
+__postgresql_has_usual_config: "{{ postgresql_config_directory == '/etc/postgresql/' ~ postgresql_version ~ '/' ~ postgresql_cluster }}"
+# Whether pg_ctlcluster, which the packaged unit runs, would find the programs and the configuration.
+__postgresql_is_packaged: "{{ __postgresql_has_usual_config and postgresql_bin_directory == '/usr/lib/postgresql/' ~ postgresql_version ~ '/bin' }}"
+# remove_cluster.yml leaves the configuration of an own build in the data directory.
+__postgresql_gives_back: "{{ __postgresql_has_usual_config and __postgresql_prefix | length > 0 }}"
+__postgresql_commands: "/etc/systemd/system/{{ __postgresql_unit }}.d/pgha-commands.conf"
+
 # Packages that can be installed together with those of other roles: all, unless a repository must be added first.
 __postgresql_early_packages: "{{ __postgresql_common_packages + ([] if postgresql_packages_from == 'pgdg' else __postgresql_packages) }}"
 
@@ -55,7 +63,7 @@ __postgresql_unit: "postgresql@{{ __postgresql_label }}.service"
 # The configuration files, except the server certificate and key.
 __postgresql_main: "{{ postgresql_config_directory }}/postgresql.conf"
 __postgresql_files:
-  - {path: "{{ postgresql_data_directory | dirname }}", state: directory, owner: postgres, group: postgres, mode: "0755"}
+  - {path: "{{ postgresql_data_directory | dirname }}", state: owned, owner: postgres, group: postgres, mode: "0755"}
   - {path: "{{ postgresql_config_directory }}/conf.d", state: directory, owner: postgres, group: postgres, mode: "0755"}
   # Created once, never replaced: the resource agent appends its include lines to it.
   - path: "{{ __postgresql_main }}"
@@ -179,4 +187,4 @@ __postgresql_sizing_file: "{{ postgresql_config_directory }}/conf.d/00-pgha-sizi
 
 __postgresql_problems: >-
   {{ (postgresql_version if __postgresql_packages is defined else '') | pgha.cluster._layout_problems(postgresql_data_directory,
-  postgresql_wal_directory, [postgresql_replication_user, postgresql_rewind_user, postgresql_monitor_user]) }}
+  postgresql_wal_directory, [postgresql_replication_user, postgresql_rewind_user, postgresql_monitor_user], __postgresql_prefix) }}

@@ -8,11 +8,11 @@
     with: {limits: "{{ pgha_limits }}"}
   when: __stack_patroni_action in ['initialise', 'adopt'] and not ansible_check_mode
 
-- name: Stop the PostgreSQL instance that the distribution started
+- name: Take over a PostgreSQL that the operator has set up
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: stop_service
-  when: __stack_patroni_action != 'keep' and stack_patroni_discovered.postgres.running | default(false)
+  when: __stack_patroni_action != 'keep' and stack_patroni_discovered.postgres.role | default('none') != 'none'
 
 - name: Initialize the data directory
   ansible.builtin.include_role:

@@ -98,7 +98,7 @@ class Application:
         return {
             **os.environ,
             "PGHOST": self.hosts or cluster.write or ",".join(server.address for server in cluster.servers()),
-            "PGPORT": "5432",
+            "PGPORT": str(cluster.port),
             "PGTARGETSESSIONATTRS": "read-write",
             "PGCONNECT_TIMEOUT": "2",
             "PGDATABASE": SHOP,
@@ -197,7 +197,7 @@ class Application:
 
     def _examine(self, server: Server) -> str:
         """Check a node's data, and return a digest of each table."""
-        amcheck = NEWEST_PSQL.replace("/psql", "/pg_amcheck")
+        amcheck = f"$(dirname $(realpath {NEWEST_PSQL}))/pg_amcheck --port={self.cluster.port}"
         found = server.ssh(f"cd / && runuser -u postgres -- {amcheck} --heapallindexed {SHOP}", timeout=LONG_SECONDS)
         assert (found.rc, found.stdout) == (0, ""), f"pg_amcheck on {server.name}: {found.stdout}{found.stderr}"
         for name, query in INVARIANTS.items():

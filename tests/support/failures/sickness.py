@@ -16,7 +16,7 @@ from . import faults
 ROLES = ("primary", "standby")
 ONE_DISK, WAL_DISK, MACHINES = "one disk", "WAL disk", "own kernel"
 PROCESSES = {
-    "postmaster": "^/usr/lib/postgresql/.*/postgres -D",
+    "postmaster": "^/(usr/lib/postgresql|opt)/.*/postgres -D",
     "checkpointer": "^postgres: .*checkpointer",
     "background writer": "^postgres: .*background writer",
     "WAL writer or startup": "^postgres: .*(walwriter|startup)",

@@ -302,6 +302,7 @@ def must_remove_cluster(application: Application) -> None:
     """Remove the cluster, and reboot all servers. Only the primary may come up, and it needs no other host."""
     cluster = application.cluster
     primary, standby = cluster.primary(), cluster.other(cluster.primary())
+    data = cluster.must_sql(standby, "SHOW data_directory")
     application.ask("CREATE TABLE last_commit AS SELECT 1 AS n")
     assert "not confirmed" in cluster.playbooks.run("remove_cluster", pgha_confirm="other").output
     assert cluster.playbooks.interrupted("remove_cluster", "Restart the primary", pgha_confirm=cluster.cluster_name)
@@ -315,9 +316,10 @@ def must_remove_cluster(application: Application) -> None:
     wait_until(lambda: cluster.sql(primary, "SELECT pg_is_in_recovery()") == "f", 60, "PostgreSQL starts at boot")
     assert application.ask("INSERT INTO last_commit VALUES (2); SELECT sum(n) FROM last_commit", primary) == "3"
     assert application.ask("SELECT count(*) FROM pg_replication_slots", primary) == "0"
-    assert standby.must("ls /var/lib/postgresql/*/main/global/pg_control")
+    assert standby.must(f"ls {data}/global/pg_control")
     must_hold_no_secret(standby)
-    assert standby.ssh("pg_ctlcluster $(pg_lsclusters -h | cut -d' ' -f1) main start").rc != 0
+    standby.ssh("systemctl start postgresql@$(ls /etc/postgresql | tail -n 1)-main")
+    assert standby.ssh("pgrep -x postgres").rc == 1
     for server in cluster.lab:
         active = server.must(
             "systemctl list-units --plain --no-legend --state=active --type=service,timer | cut -d' ' -f1"

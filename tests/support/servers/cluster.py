@@ -78,6 +78,7 @@ class Cluster:
         self.zones: tuple[tuple[str, ...], ...] = ()
         self.cluster_name: str = self.settings["pgha_cluster_name"]
         self.vips: Mapping[str, str] = self.settings.get("pgha_virtual_addresses", {})
+        self.port: int = self.settings.get("postgresql_port", 5432)
         self.database = self.group("pgha_database")
         self.watched: tuple[str, ...] = ()
         self.preamble = ""
@@ -165,7 +166,7 @@ class Cluster:
 
     def ask(self, server: Server, statement: str, database: str = "postgres", *, timeout: float = 15) -> Answer:
         """Run SQL on a node as postgres, over the Unix socket."""
-        return server.ssh(f"{PSQL} -d {database}", timeout=timeout, stdin=self.preamble + statement)
+        return server.ssh(f"{PSQL} -p {self.port} -d {database}", timeout=timeout, stdin=self.preamble + statement)
 
     def sql(self, server: Server, statement: str, database: str = "postgres") -> str:
         """Return the result of a query on a node, or an empty string if it fails."""
@@ -234,7 +235,7 @@ class Cluster:
     def node_state(self, server: Server) -> NodeState:
         """Query the state of a node."""
         query = f"SELECT pg_is_in_recovery(); {STANDBYS}"
-        command = self.stack.state_command(f"{PSQL} -c {shlex.quote(query)}", self.other(server).name)
+        command = self.stack.state_command(f"{PSQL} -p {self.port} -c {shlex.quote(query)}", self.other(server).name)
         answer = server.ssh(f"ip -o -4 address show; echo; {command}", timeout=15)
         addresses, *text = answer.stdout.split("\n\n", 1)
         role, *standbys = "".join(text).splitlines() or [""]
@@ -382,9 +383,8 @@ class Cluster:
     def traffic(self, name: str) -> Traffic:
         """Return the writer, reader and observers as a context manager."""
         servers = [*self.servers(), *(self.lab[name] for name in self.watched)]
-        place = Endpoints(
-            {one.name: one.addresses for one in servers}, self.write, self.read, self.replication, self.password
-        )
+        addresses = {one.name: one.addresses for one in servers}
+        place = Endpoints(addresses, self.write, self.read, self.replication, self.password, self.port)
         run = f"{next(self.runs):02d}-{name}"
         return Traffic(place, self.work / run, f"{run}-{time.time():.0f}", interval=self.commit_seconds)
 

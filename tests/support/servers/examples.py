@@ -20,6 +20,7 @@ NETWORKS = ("public", "replication", "management")
 """In the order of the third octet of a lab's addresses."""
 DOCUMENTATION_SUBNETS = re.compile(r"192\.0\.2\.|198\.51\.100\.|203\.0\.113\.")
 PAIR = ("db1", "db2")
+OWN_PREFIX = "/opt/pgsql"
 
 BACKUPS = guides.example("guides/backups.md", "vote1")
 """An addition to an example: the witness holds the backup repository."""
@@ -85,6 +86,7 @@ class Example:
     :ivar variables: those that override the example's.
     :ivar storage: ``shared`` or ``san``, if the nodes of the stack drbd share a disk.
     :ivar bare: the servers have none of the cluster's packages yet.
+    :ivar build: the version of a PostgreSQL that the nodes have in ``OWN_PREFIX``.
     """
 
     inventory: str
@@ -99,6 +101,7 @@ class Example:
     variables: Mapping[str, Any] = field(default_factory=dict)
     storage: str = ""
     bare: bool = False
+    build: str = ""
 
     @property
     def has_machines(self) -> bool:
@@ -121,6 +124,9 @@ class Example:
             path.write_text(re.sub(r"\w+", lambda word: self.renamed.get(word[0], word[0]), text), encoding="utf-8")
         for number, text in enumerate(self.additions):
             (inventory / f"more_{number}.yml").write_text(self.filled(text), encoding="utf-8")
+        if self.build:
+            variables = {"postgresql_prefix": OWN_PREFIX, "postgresql_version": int(self.build.partition(".")[0])}
+            (inventory / "vars_build.yml").write_text(yaml.safe_dump({"all": {"vars": variables}}), encoding="utf-8")
 
 
 def readdressed(texts: Mapping[Path, str], prefix: str) -> dict[Path, str]:

@@ -270,10 +270,19 @@ class Server:
 
     # Commands
 
+    @property
+    def _container(self) -> str:
+        return f"pgha-{self.directory.name}-{self.name}"
+
     def console(self, command: str) -> Answer:
         """Run a command on the node's console, which needs no network."""
-        container = f"pgha-{self.directory.name}-{self.name}"
-        return self.runner(["podman", "exec", container, "sh", "-c", command], timeout=patient(COMMAND_SECONDS))
+        return self.runner(["podman", "exec", self._container, "sh", "-c", command], timeout=patient(COMMAND_SECONDS))
+
+    def install_build(self, build: Path, prefix: str) -> None:
+        """Copy a build of PostgreSQL to a prefix. It finds its time zones at the path where it was installed."""
+        copied = self.runner(["podman", "cp", str(build), f"{self._container}:{prefix}"], timeout=patient(300))
+        assert copied.rc == 0, copied.stderr
+        self.must(f"mkdir -p {build.parent} && ln -sfn {prefix} {build}")
 
     def ssh(
         self, command: str, *, timeout: float = COMMAND_SECONDS, network: str = "management", stdin: str | None = None

@@ -15,9 +15,10 @@ from typing import Any
 
 import yaml
 
+from .. import builds
 from ..operations.playbooks import PROJECT, Playbooks
 from .cluster import Cluster
-from .examples import PAIR, Example, hosts_in
+from .examples import OWN_PREFIX, PAIR, Example, hosts_in
 from .lab import ROOT
 from .users import add_sudo_user
 
@@ -118,6 +119,8 @@ def on_a_lab(example: Example) -> Iterator[Cluster]:
         cleanup.callback(_keep_logs, cluster)
         for server in cluster.servers() if example.disks else ():
             server.add_disks(*example.disks)
+        for server in cluster.servers() if example.build else ():
+            server.install_build(builds.prefix(example.build), OWN_PREFIX)
         if example.inventory in {"cloud", "three"}:
             for server in cluster.lab:
                 add_sudo_user(server)

@@ -183,6 +183,11 @@ def _on_15(example: Example, **variables: Any) -> Setup:
     return Setup(replace(example, release="trixie", bare=True, variables=variables), prepare=OLD_PACKAGES)
 
 
+def _own_build(inventory: str) -> Setup:
+    places = "all: {vars: {postgresql_port: 1921, postgresql_data_directory: /home/postgres/data}}"
+    return Setup(Example(inventory, release="trixie", additions=(BACKUPS, places), bare=True, build="17.2"))
+
+
 def _released(commit: str, *, untidy: bool = False) -> Setup:
     return Setup(Example("vote", additions=(PROXIES, BACKUPS)), commit=commit, untidy=untidy)
 
@@ -300,7 +305,7 @@ _OTHERS = {
     "twenty_edits": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "power_cuts": Setup(Example("vote", additions=(PROXIES, BACKUPS))),
     "guides": Setup(Example("vote", release="trixie", additions=(BACKUPS, _PROXY_HOSTS))),
-    "three": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,))),
+    "three": Setup(Example("three", release="trixie", additions=(_VIPS_AND_BACKUPS,), build="18")),
     "replicas": Setup(Example("cloud", additions=(_REPLICAS, _HAPROXY_ON_WITNESS), variables={"pgha_firewall": True})),
     "replicas_patroni": Setup(Example("patroni", additions=(_REPLICAS, _HAPROXY_ON_WITNESS))),
     "three_partitions": Setup(Example("three", additions=(_VIPS_AND_BACKUPS,))),
@@ -312,6 +317,9 @@ _OTHERS = {
     ),
     "zones": Setup(Example("three", additions=(_FIVE_IN_ZONES,), variables={"pgha_memory": "1GB"})),
     "sites_three": Setup(Example("three"), Example("three")),
+    "own_build": _own_build("vote"),
+    "own_build_pacemaker": _own_build("pacemaker"),
+    "own_build_patroni": _own_build("patroni"),
 }
 
 

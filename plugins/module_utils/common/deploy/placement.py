@@ -52,7 +52,7 @@ class File:
 
     path: str
     content: str | None = None
-    state: Literal["file", "directory", "private", "touched", "certificate", "absent"] = "file"
+    state: Literal["file", "directory", "owned", "private", "touched", "certificate", "absent"] = "file"
     block: Literal["top", "bottom"] | None = None
     certificate: dict[str, Any] = field(default_factory=dict)
     secret: bool = False
@@ -161,6 +161,8 @@ def change_of(spec: FileSpec, state: str, block: str | None) -> Change | None:
     """Return what a path needs; None if it is as it should be."""
     if state == "absent":
         return _absent(spec.path)
+    if state == "owned" and spec.path.is_dir() and attributes_of(spec.path.stat()).startswith(f"{spec.owner}:"):
+        return None
     if state in ("touched", "private"):
         return _touched(spec) if state == "touched" else _private(spec)
     return _block(spec, on_top=block == "top") if block else _file(spec)

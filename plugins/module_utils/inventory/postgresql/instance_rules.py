@@ -19,13 +19,16 @@ OPEN_FILES = range(1024, 2**20 + 1)
 """Above ``fs.nr_open``, the kernel would refuse the limit."""
 
 
-def layout_problems(version: str, data: str, wal: str, roles: Sequence[str]) -> Iterator[str]:
+def layout_problems(version: str, data: str, wal: str, roles: Sequence[str], prefix: str = "") -> Iterator[str]:
     """Yield each problem as a sentence."""
     if not version:
         yield "Set postgresql_version: this platform has no default. Supported: Debian 12 (15) and Debian 13 (17)."
     # Paths are compared as strings, so there must be only one spelling.
     elif not re.fullmatch("(/[^/]+)+", data):
         yield f"postgresql_data_directory must be an absolute path without doubled or trailing slashes, not {data}."
+    # It is written to scripts and units without quotes.
+    if prefix and not re.fullmatch(r"(/[\w.+@-]+)+", prefix):
+        yield f"postgresql_prefix must be an absolute path of letters, digits and . _ + @ -, not {prefix}."
     below = f"{posixpath.normpath(wal)}/"
     if wal and (not re.match("/+[^/]", wal) or below.startswith(f"{data}/") or data.startswith(below)):
         where = "neither in nor above postgresql_data_directory"

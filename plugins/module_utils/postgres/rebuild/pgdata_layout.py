@@ -44,14 +44,15 @@ def _hidden_by_mount(data_directory: Path) -> list[str]:
 def _shared(data_directory: Path, owner: str) -> bool:
     """Return whether the parent directory has foreign entries and is not owned by PostgreSQL's user."""
     parent = data_directory.parent
-    if not parent.exists() or _owned(parent, owner):
+    if not parent.exists() or owned_by(parent, owner):
         return False
     # Not foreign: a tablespace, the archive, leftovers of an interrupted deploy, or a disk for one of these.
-    foreign = [one for one in parent.iterdir() if not (_owned(one, owner) or os.path.ismount(one))]
+    foreign = [one for one in parent.iterdir() if not (owned_by(one, owner) or os.path.ismount(one))]
     return not all(_own(one.name, data_directory) for one in foreign)
 
 
-def _owned(path: Path, owner: str) -> bool:
+def owned_by(path: Path, owner: str) -> bool:
+    """Return whether a path belongs to a user, who may not exist."""
     try:
         return path.owner() == owner
     except (KeyError, FileNotFoundError):
