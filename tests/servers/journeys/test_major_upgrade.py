@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_vote or example_three goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
+"""example_vote or example_three goes from PostgreSQL 15 to 17, or from 17 to 18, under the application's load."""
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
@@ -9,12 +9,13 @@ from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.setups import OLD_PACKAGES
 
-pytestmark = pytest.mark.on("major_upgrade", "three_major")
+FROM_15 = ("major_upgrade", "three_major")
+pytestmark = pytest.mark.on(*FROM_15, "major_18")
 SLOW_STOP = """
 [Service]
 ExecStop=
-ExecStop=-/usr/bin/timeout 3 sh -c 'until [ -s /var/lib/postgresql/15/main/postmaster.pid ]; do sleep 0.02; done'
-ExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast 15-main stop
+ExecStop=-/usr/bin/timeout 3 sh -c 'until [ -s /var/lib/postgresql/{old}/main/postmaster.pid ]; do sleep 0.02; done'
+ExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast {old}-main stop
 """
 """systemd runs the stop command after PostgreSQL has exited. On a busy node it may find pg_upgrade's server."""
 STALE = """
@@ -26,16 +27,27 @@ CREATE INDEX spellings_search ON public.spellings ((normalize(word, NFKC)))
 INVALID = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
 
 
-def test_deploy(cluster, application):
+@pytest.fixture(scope="module")
+def old(cluster):
+    return 17 if cluster.release == "forky" else 15
+
+
+@pytest.fixture(scope="module")
+def new(cluster):
+    return 18 if cluster.release == "forky" else 17
+
+
+def test_deploy(cluster, application, old, new):
     for server in cluster.servers():
         server.must(OLD_PACKAGES, timeout=300)
-    cluster.declare("version", {"postgresql_version": 15})
+    cluster.declare("version", {"postgresql_version": old})
     cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
     must_deploy_and_start(application)
+    cluster.declare("version", {"postgresql_version": new})
 
 
+@pytest.mark.on(*FROM_15)
 def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, application):
-    cluster.declare("version", {"postgresql_version": 17})
     assert "subscription_reset" in cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name).errors
     cluster.playbooks.variables["pgha_accept"] = "subscription_reset"
     standby = cluster.other(cluster.primary())
@@ -46,23 +58,23 @@ def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, app
     assert application.ask("SHOW server_version_num").startswith("15")
 
 
-def test_an_interrupted_upgrade_is_rolled_back_behind_pgbouncer(cluster, application):
+def test_an_interrupted_upgrade_is_rolled_back_behind_pgbouncer(cluster, application, old):
     with application.step("rollback") as run:
         assert cluster.playbooks.interrupted("upgrade", "Require every node", pgha_confirm=cluster.cluster_name)
         result = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
         assert "The upgrade was rolled back" in result.errors, result.output[-3000:]
         run.primary_is(run.primary)
-    assert application.ask("SHOW server_version_num").startswith("15")
+    assert application.ask("SHOW server_version_num").startswith(str(old))
 
 
-def test_upgrade(cluster, application):
-    drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
-    assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0
+def test_upgrade(cluster, application, old, new):
+    drop_in = f"/etc/systemd/system/postgresql@{old}-main.service.d/slow.conf"
+    assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP.format(old=old)).rc == 0
     application.ask(STALE)
     with application.step("upgrade") as run, steps.without_pooled_errors(application, run.standby):
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)
-    assert application.ask("SHOW server_version_num").startswith("17")
+    assert application.ask("SHOW server_version_num").startswith(str(new))
     assert application.ask("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'") == "t"
     assert (
         "public.spellings_once in" in output and "public.spellings_search in" in output and "NOT REBUILT" not in output
@@ -70,13 +82,14 @@ def test_upgrade(cluster, application):
     for node in cluster.servers():
         wait_until(lambda node=node: application.ask(INVALID, node) == "0", 60, "every index is valid")
     application.ask("DROP TABLE public.spellings")
-    assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
+    assert f"Delete /var/lib/postgresql/{old}/main.pgha-v{old}" in output
     for server in cluster.servers():
-        assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]
-    del cluster.playbooks.variables["pgha_accept"]
+        assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == [f"PG_{new}_"]
+    cluster.playbooks.variables.pop("pgha_accept", None)
     application.must_answer_as_before()
 
 
+@pytest.mark.on(*FROM_15)
 def test_the_subscription_is_copied_again_as_the_guide_says(application):
     application.ask_legacy(
         "TRUNCATE rates; ALTER SUBSCRIPTION rates ENABLE; ALTER SUBSCRIPTION rates REFRESH PUBLICATION"

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From example_pacemaker on Debian 12 to example_cloud on Debian 13 by logical replication, and back, under load."""
+"""From example_pacemaker on Debian 12 to example_cloud on PostgreSQL 17 or 18 by logical replication, and back."""
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
-pytestmark = pytest.mark.on("move")
+pytestmark = pytest.mark.on("move", "move_18")
 BY_HAND = """SET default_transaction_read_only = off; SET SESSION AUTHORIZATION pgha_move;
 UPDATE public.orders SET details = '{}' WHERE id = 1"""
 

@@ -84,7 +84,7 @@ def test_backups(application):
 def test_minor_update(cluster, application):
     install(cluster, "17")
     steps.must_not_interrupt(application, "deploy")
-    assert "restart_pending" in cluster.finding_codes()
+    assert set(cluster.status()["restart_pending"]) == set(cluster.database)
     with application.step("minor update"):
         cluster.playbooks.must("rolling_restart")
     assert versions(cluster) == {cluster.primary().must("/opt/pgsql-17/bin/pg_config --version").split()[1]} != {"17.2"}

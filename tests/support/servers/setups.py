@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The set-ups that the server tests run on. Each is an example inventory on a lab of its own."""
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -23,9 +24,9 @@ id postgres || useradd --system --home-dir /var/lib/postgresql postgres
 usermod --shell /usr/sbin/nologin postgres
 echo 'proc /proc proc defaults,hidepid=2 0 0' >>/etc/fstab && mount -o remount,hidepid=2 /proc"""
 """Service accounts have no shell, and users cannot see each other's processes."""
-OLD_PACKAGES = (
-    "cd /etc/apt && sed -n '1s/trixie/bookworm/w sources.list.d/previous.list' sources.list && apt-get -qq update"
-)
+OLD_PACKAGES = """set -e; cd /etc/apt
+head -n 1 sources.list | sed 's/trixie/bookworm/; s/forky/trixie/' >sources.list.d/previous.list
+apt-get -qq update"""
 """Debian was upgraded before its PostgreSQL."""
 
 
@@ -317,20 +318,25 @@ _OTHERS = {
     ),
     "zones": Setup(Example("three", additions=(_FIVE_IN_ZONES,), variables={"pgha_memory": "1GB"})),
     "sites_three": Setup(Example("three"), Example("three")),
+    "major_18": Setup(Example("vote", release="forky", additions=(BACKUPS,), bare=True), untidy=True),
+    "move_18": Setup(
+        Example("pacemaker"), Example("cloud", release="forky", additions=(BACKUPS,)), NEARBY_SECONDS, untidy=True
+    ),
     "own_build": _own_build("vote"),
     "own_build_pacemaker": _own_build("pacemaker"),
     "own_build_patroni": _own_build("patroni"),
 }
 
 
-def _placed(name: str, setup: Setup, number: int) -> Setup:
+def _placed(name: str, setup: Setup, octets: Iterator[int]) -> Setup:
     """Give each lab a name and networks of its own, so that any two set-ups can run together."""
 
-    def at(example: Example, octet: int) -> Example:
+    def at(example: Example) -> Example:
+        octet = next(octets)
         return replace(example, lab=f"{name.replace('_', '')[:8]}{octet}", prefix=f"10.{octet}")
 
-    octet = 100 + 2 * number
-    return replace(setup, example=at(setup.example, octet), second=setup.second and at(setup.second, octet + 1))
+    return replace(setup, example=at(setup.example), second=setup.second and at(setup.second))
 
 
-SETUPS = {name: _placed(name, setup, number) for number, (name, setup) in enumerate((_JOURNEYS | _OTHERS).items())}
+_OCTETS = iter(range(100, 256))
+SETUPS = {name: _placed(name, setup, _OCTETS) for name, setup in (_JOURNEYS | _OTHERS).items()}

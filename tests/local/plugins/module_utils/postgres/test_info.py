@@ -336,3 +336,14 @@ def test_a_time_zone_that_only_one_node_has_is_reported(server: LocalPostgres) -
         "a configuration file of n1 sets timezone"
     ]
     assert not warnings(own, own)
+
+
+def test_programs_in_another_directory_are_a_pending_restart(tmp_path: Path) -> None:
+    old, new, current = (tmp_path / name for name in ("old", "new", "current"))
+    for place in (old, new):
+        shutil.copy2("/bin/sleep", place)
+    current.symlink_to(old)
+    with subprocess.Popen([current, "60"]) as server:
+        found = [pgdata.outdated(server.pid, wanted) for wanted in (current, tmp_path / "not installed", new)]
+        server.kill()
+    assert found == [[], [], ["an update of its programs"]]
