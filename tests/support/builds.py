@@ -1,23 +1,31 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds of PostgreSQL that this host's distribution does not have, fetched once into a cache."""
+"""Builds of PostgreSQL and its tools that this host's distribution does not have, fetched once into a cache."""
 
 import fcntl
 import shutil
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 CACHE = Path("/var/cache/pgha-tests")
 """Outside root's home directory, which PostgreSQL's user cannot enter."""
 FETCH_SECONDS = 1800
+TOOLS = {
+    "pgbackrest": "usr/bin/pgbackrest",
+    "pgbouncer": "usr/sbin/pgbouncer",
+    "pgpool2": "usr/sbin/pgpool",
+    "haproxy": "usr/sbin/haproxy",
+}
+"""The program of each package."""
 
 
-def _run(*argv: str | Path) -> None:
+def _run(*argv: str | Path) -> str:
     done = subprocess.run(argv, capture_output=True, text=True, check=False, timeout=FETCH_SECONDS, umask=0o022)
     if done.returncode != 0:
         raise RuntimeError(f"{' '.join(map(str, argv))} failed:\n{(done.stderr or done.stdout)[-2000:]}")
+    return done.stdout.strip()
 
 
 def _cached(name: str, fetch: Callable[[Path], None]) -> Path:
@@ -47,3 +55,46 @@ def prefix(version: str) -> Path:
         )
 
     return _cached(f"postgresql-{version}", fetch)
+
+
+def _unpack(root: Path, packages: Iterable[str], *options: str) -> None:
+    """Unpack packages of Debian testing with all that they depend on, and install nothing."""
+    if "false" in _run("apt-config", "shell", "CHECK", "Acquire::Check-Valid-Until/b"):
+        options = (*options, '--aptopt=Acquire::Check-Valid-Until "false"')
+    _run("mmdebstrap", "--variant=extract", f"--include={','.join(packages)}", *options, "testing", root)
+
+
+def _relocate(root: Path, programs: Iterable[Path]) -> None:
+    """Make programs load the libraries that were unpacked with them, because the host's are too old."""
+    libraries = next(root.glob("usr/lib/*/libc.so.6")).parent
+    loader = next(libraries.glob("ld-linux*"))
+    # Unlike RUNPATH, RPATH also applies to the libraries' own dependencies.
+    path = f"{libraries}:{root}/usr/lib"
+    for program in programs:
+        _run("patchelf", "--set-interpreter", loader, "--force-rpath", "--set-rpath", path, program)
+
+
+def newest_tools() -> dict[Path, Path]:
+    """Return the tools of Debian testing, each by the path at which a node has it."""
+
+    def fetch(root: Path) -> None:
+        _unpack(root, TOOLS)
+        _relocate(root, (root / program for program in TOOLS.values()))
+
+    root = _cached("debian-testing", fetch)
+    return {Path("/", program): root / program for program in TOOLS.values()}
+
+
+def prerelease(version: int) -> Path:
+    """Return the directory of the programs of a beta or a release candidate, from Debian experimental."""
+    programs = f"usr/lib/postgresql/{version}/bin"
+
+    def fetch(root: Path) -> None:
+        source = """--setup-hook=sed -i 'p; s/ testing / experimental /' "$1"/etc/apt/sources.list"""
+        # It can be built against the C library of that suite.
+        pin = f"Package: src:glibc src:postgresql-{version}\nPin: release a=experimental\nPin-Priority: 990"
+        preference = f"""--setup-hook=echo '{pin}' > "$1"/etc/apt/preferences"""
+        _unpack(root, [f"postgresql-{version}"], source, preference)
+        _relocate(root, (root / programs).iterdir())
+
+    return _cached(f"debian-experimental-{version}", fetch) / programs

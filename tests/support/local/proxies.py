@@ -39,7 +39,7 @@ from . import certificates
 from .postgres import OWNER, LocalPostgres, local_postgres
 from .rendering import show, shown
 
-PROGRAMS = Path(os.environ.get("PGHA_TEST_PROXIES", "/usr/sbin"))
+PROGRAMS = Path("/usr/sbin")
 NODES = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
 PROXY, CLIENT, OUTCAST = "10.0.0.9", "10.0.1.5", "10.0.1.66"
 CONSOLE = "10.0.2.1"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lookups after the real pg_upgrade, to the version in PGHA_TEST_NEW_POSTGRES or else to the same one.
+"""Lookups after the real pg_upgrade, from the version in PGHA_TEST_OLD_POSTGRES or else from the same one.
 
 Replacing the body of ``fold`` stands for a release that computes something else, so that one version is enough.
 """
@@ -15,8 +15,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link, stale, switch
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
-from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import binaries, local_postgres
 
+pytestmark = pytest.mark.icu
 FOLD = "CREATE OR REPLACE FUNCTION fold(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN {}; END'"
 SCHEMA = f"""
 CREATE EXTENSION pg_trgm; CREATE EXTENSION ltree; CREATE EXTENSION unaccent; CREATE ROLE "Shop";
@@ -53,7 +54,7 @@ INVALID = "SELECT string_agg(indexrelid::regclass::text, ' ' ORDER BY indexrelid
 
 @pytest.fixture(scope="module")
 def old():
-    with local_postgres() as server:
+    with local_postgres(programs=Path(os.environ.get("PGHA_TEST_OLD_POSTGRES", binaries()))) as server:
         server.sql("CREATE DATABASE shop TEMPLATE template0 LOCALE 'C' LOCALE_PROVIDER icu ICU_LOCALE 'de'")
         server.sql(SCHEMA, FOLD.format("upper($1) /* unaccent */"), database="shop")
         yield server
@@ -75,7 +76,7 @@ def test_each_release_has_its_own_list(old):
 
 
 def test_no_lookup_misses_a_row_at_any_time(old):
-    new = replace(old, name="new", bin=Path(os.environ.get("PGHA_TEST_NEW_POSTGRES", old.bin)))
+    new = replace(old, name="new", bin=binaries())
     config = old.directory / "config"
     old.must("/bin/mkdir", "-p", config / "conf.d")
     (config / "postgresql.conf").touch()
