@@ -58,6 +58,10 @@
               fence_devices: "{{ pgha_topology.fence_devices | rejectattr('server', 'eq', inventory_hostname) if __pgha_is_node else [] }}"
           register: __pgha_probes
           when: ansible_facts['python']['version_info'] >= [3, 11]
+
+        - name: Warn about untested versions
+          ansible.builtin.import_tasks: tasks/check_versions.yml
+          when: __pgha_probes.host is defined
       rescue:
         - name: Note the error
           ansible.builtin.set_fact:

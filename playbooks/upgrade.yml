@@ -38,6 +38,9 @@
         tasks_from: preflight
         public: true
 
+    - name: Warn about untested versions
+      ansible.builtin.import_tasks: tasks/check_versions.yml
+
     - name: Inspect the node
       pgha.cluster._node:
         call: node.major_upgrade.inspect

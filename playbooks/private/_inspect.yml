@@ -24,6 +24,10 @@
         name: pgha.cluster.common
         rolespec_validate: false
 
+    - name: Warn about untested versions
+      ansible.builtin.import_tasks: ../tasks/check_versions.yml
+      when: __pgha_is_deploy | default(false)
+
     - name: Check that the node has its configured addresses
       ansible.builtin.assert:
         that: ansible_facts | pgha.cluster.interface_of(item) | length > 0

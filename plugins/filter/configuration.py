@@ -130,10 +130,12 @@ class Resolver:
             settings=self["postgresql_settings"],
         )
 
+    def _uses_drbd(self) -> bool:
+        return not self["capabilities"]["streaming"] and self["storage"] == "replicated"
+
     def drbd_exposed_on(self) -> list[str]:
         """Return the clients' subnets if DRBD would replicate over them, unless the operator has accepted that."""
-        uses_drbd = not self["capabilities"]["streaming"] and self["storage"] == "replicated"
-        if not uses_drbd or "replication" in self["networks"] or "unencrypted_drbd" in self["accept"]:
+        if not self._uses_drbd() or "replication" in self["networks"] or "unencrypted_drbd" in self["accept"]:
             return []
         return [str(subnet) for subnet in subnets_of(self["networks"])[0].get("public", ())]
 
@@ -193,7 +195,7 @@ class Resolver:
         if self._host not in self._group("replica"):
             return {}
         node = _values(self._first_node(), "postgresql_settings")["postgresql_settings"]
-        return replicas.settings_of(_plain(node), self["postgresql_settings"])
+        return replicas.settings_of(_plain(node), self["postgresql_settings"], self["major_version"])
 
     def repositories(self) -> dict[str, Mapping[str, Any]]:
         """Return the settings of each backup repository, by its stanza."""
@@ -265,6 +267,29 @@ class Resolver:
         node, names = self._first_node(), ("packages_from", "pgdg_mirror", "pgdg_key")
         return {name: node[f"postgresql_{name}"] for name in names if f"postgresql_{name}" in node}
 
+    def major_version(self) -> int:
+        """Return the major version of PostgreSQL that the inventory asks for; 0 for the distribution's own."""
+        written = str(self._first_node().get("postgresql_version", ""))
+        return int(written) if written.isdecimal() else 0
+
+    def tool_packages(self) -> list[str]:
+        """Return the packages on this host whose output is parsed."""
+        topology, capabilities = self["topology"], self["capabilities"]
+        is_node = self._host in topology["database"]
+        with_patroni = capabilities["manager"] == "patroni"
+        used = {
+            **dict.fromkeys(("corosync", "crmsh", "pacemaker"), is_node and capabilities["corosync"]),
+            "drbd-utils": is_node and self._uses_drbd(),
+            "etcd-server": self._host in self["etcd_layout"].get("members", ()),
+            "haproxy": "haproxy" in self["local_proxies"],
+            "patroni": is_node and with_patroni,
+            "pgbackrest": self["backup"] and (is_node or self._host == topology["backup"]),
+            "pgbouncer": "pgbouncer" in self["local_proxies"],
+            "pgpool2": "pgpool" in self["local_proxies"],
+            "zookeeper": with_patroni and not self["etcd"] and self._host in self["patroni_layout"]["zookeeper"],
+        }
+        return [package for package, is_used in used.items() if is_used]
+
     def ports(self) -> list[dict[str, Any]]:
         """Return the ports of all hosts."""
         return [asdict(port) for port in ports(self, self._first_node())]
@@ -303,6 +328,7 @@ DERIVED = (
     "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
     "copy_target", "move", "metrics_sources", "drbd_exposed_on", "corosync_nodes", "safety_constraints",
     "export_primitives", "fence_delay", "fence_topology", "patroni_layout", "replica_variables", "replica_settings",
+    "major_version", "tool_packages",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

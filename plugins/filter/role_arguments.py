@@ -14,6 +14,7 @@ from ..module_utils.fencing.device import devices_of, primitive
 from ..module_utils.inventory.backup.layout import backup_layout
 from ..module_utils.inventory.postgresql.instance_rules import layout_problems, limit_lines
 from ..module_utils.model.config import Mode
+from ..module_utils.model.versions import has
 from ..module_utils.patroni.settings import dynamic
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
@@ -107,6 +108,7 @@ class FilterModule:
         as_filter = filter_errors()
         return {
             "_for_version": for_version,
+            "_has": has,
             "_layout_problems": problems_of_layout,
             "_limit_lines": as_filter(limit_lines),
             "_restarts": pooler_restarts,

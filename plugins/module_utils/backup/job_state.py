@@ -66,9 +66,10 @@ def of_repository_host(config: BackupConfig, tool: PgBackRest) -> dict[str, Any]
 def judge(job: Mapping[str, Any], finished: float, now: float) -> dict[str, Any]:
     """Return the fields of the state of the backups.
 
-    :param finished: when the latest backup ended. A failure before that no longer matters.
+    :param finished: when the latest backup ended, rounded down. A failure before that no longer matters, but its
+        expiry can fail within the same second.
     """
-    if job.get("at", 0) < finished + 1 and not job.get("running"):
+    if job.get("at", 0) < finished and not job.get("running"):
         return {}
     if job.get("running") and now - job["at"] > STALL_SECONDS:
         return {"job_error": "it was killed, or has not advanced for an hour"} if job["at"] > finished else {}

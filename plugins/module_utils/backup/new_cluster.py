@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..model.versions import Since
 from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.gateway import Session
@@ -35,8 +36,8 @@ def _prepare(own: Path) -> list[str]:
     with Session(**login) as session:
         # They may name the source's archive, or libraries that this cluster lacks.
         session.ask("ALTER SYSTEM RESET ALL")
-        ((versioned,),) = session.ask("SELECT current_setting('server_version_num')::int >= 150000")
-        differing = session.ask(OTHER_COLLATION) if versioned else []
+        ((version,),) = session.ask("SELECT current_setting('server_version_num')::int / 10000")
+        differing = session.ask(OTHER_COLLATION) if version >= Since.DATABASE_COLLATION_VERSION else []
     warning = "the collation has ANOTHER VERSION here, so queries can be wrong until REINDEX DATABASE"
     return [*lines, *(f"In the database {database}, {warning}." for (database,) in differing)]
 
@@ -59,7 +60,6 @@ def copy(config: BackupConfig, options: Mapping[str, str], target: Target) -> li
         tool.require_version(pgdata.major_version(config.instance.binaries))
         planned = plan(config, tool, target)
         _timeline, lines = recover_beside(config, tool, planned, _prepare, ProgressFile(Path(log.name)))
+        lines += tool.bad_pages(planned.backups[0])
         put_backup_in_place(config.data, config.instance.config)
-    if planned.backups[0].damaged:
-        return [*lines, f"{planned.backups[0].label} has pages with BAD CHECKSUMS."]
     return lines

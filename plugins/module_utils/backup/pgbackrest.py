@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError, one_line
 from ..common.runner import Completed, Runner, run
+from ..model.versions import Since, numbers
 from ..postgres import parse
 from ..postgres.model import History, Lsn
 from . import long_command
@@ -33,6 +34,9 @@ NOT_ARCHIVED = 1
 """The exit status of archive-get for a file that the repository does not have."""
 NODE_ANNOTATION = "pgha-damaged-node"
 _WARNING = re.compile(r"(?m)^[-\d:. ]*(?:P\d+ +)?WARN: (.*)$")
+_EARLY_WARNINGS = re.compile(r"\A(?:P\d+ +WARN: .*\n(?: {6,}.*\n)*)*")
+"""Since 2.53, those about its configuration precede the result on standard output, whatever the log levels are."""
+LOG_TO_STDERR = ("--log-level-console=off", "--log-level-stderr=warn")
 _PERCENT = re.compile(r" (\d+)(?:\.\d+)?%\)")
 _ARCHIVED = re.compile(r"([0-9A-F]{24})-[0-9a-f]{40}(\.[a-z0-9]+)?")
 _DIRECTORY = re.compile(r"[0-9A-F]{16}")
@@ -85,13 +89,21 @@ class PgBackRest:
 
     def must(self, command: str, *words: str) -> str:
         """Run a short command as soon as it gets its lock, and return its output."""
-        argv, deadline = self.argv(command, *words), time.monotonic() + LOCK_SECONDS
+        argv, deadline = self.argv(command, *LOG_TO_STDERR, *words), time.monotonic() + LOCK_SECONDS
         while _is_locked(done := self._run(argv, timeout=QUERY_SECONDS)) and time.monotonic() < deadline:
             time.sleep(WATCH_SECONDS)
-        self._note(done.stderr if command == "repo-get" else done.stderr + done.stdout)
+        result = _EARLY_WARNINGS.sub("", done.stdout)
+        self._note(done.stdout.removesuffix(result) + done.stderr)
         if done.rc != 0:
             raise _failure(argv, done.rc, done.stderr or done.stdout)
-        return done.stdout
+        return result
+
+    def _despite_bad_pages(self, command: str) -> list[str]:
+        """A damaged backup may be the only one, and its callers name the damage. An older version lacks the option."""
+        if command not in ("restore", "expire"):
+            return []
+        version = numbers(self._run(["pgbackrest", "version"], timeout=QUERY_SECONDS).stdout)
+        return ["--no-checksum-page-error"] if version >= Since.PGBACKREST_REFUSES_BAD_PAGES else []
 
     def copy(
         self,
@@ -106,7 +118,8 @@ class PgBackRest:
         :param prefix: the command that it runs under.
         :param watched: it is ended before it fills the file system of one of these directories.
         """
-        argv = self.argv(*words, "--log-level-console=detail", "--log-level-stderr=off", "--no-log-timestamp")
+        logging = ("--log-level-console=detail", "--log-level-stderr=off", "--no-log-timestamp")
+        argv = self.argv(*words, *self._despite_bad_pages(words[0]), *logging)
         said: collections.deque[str] = collections.deque(maxlen=8)
         progress(what)
 
@@ -159,6 +172,12 @@ class PgBackRest:
         (stanza,) = json.loads(self.must("info", "--output=json", f"--set={backup.label}"))
         details = next(one for one in stanza["backup"] if one["label"] == backup.label)
         return (details.get("annotation") or {}).get(NODE_ANNOTATION, ""), list(details.get("error-list") or ())
+
+    def bad_pages(self, backup: BackupSet) -> list[str]:
+        """Return a line about them, if a backup has any."""
+        if not backup.damaged:
+            return []
+        return [f"{backup.label} has pages with BAD CHECKSUMS, in {', '.join(self.damage(backup)[1][:5])}."]
 
 
 class Archive:

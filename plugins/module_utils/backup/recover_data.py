@@ -215,8 +215,7 @@ class Recovery:
             with scratch.recovered(planned.timeline, {**SETTINGS, **target.settings()}) as own:
                 planned.refuse_early_end(scratch.place)
                 restored = f"{backup.size // 2**20} MB of {backup.label} were restored. {last_commit(own)}"
-                damage = [f"{backup.label} has pages with BAD CHECKSUMS."] if backup.damaged else []
-                return [restored, *notes, *damage, *self._extract(own, oid, without)]
+                return [restored, *notes, *self._tool.bad_pages(backup), *self._extract(own, oid, without)]
         except NotReachedError as error:
             raise not_reached(planned, error) from error
 

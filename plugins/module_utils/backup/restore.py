@@ -96,8 +96,7 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
         # Otherwise the space is checked once those leftovers are removed.
         refuse_obstacles(config, tool, backup)
     lines.append(f"{backup.label} of {shown(backup.finished)} ({backup.size // 2**20} MB) is recovered to {target}.")
-    if backup.damaged:
-        lines.append(f"It has pages with BAD CHECKSUMS, in {', '.join(tool.damage(backup)[1][:5])}.")
+    lines += tool.bad_pages(backup)
     if planned.reach.gap:
         lines.append(f"That fails if the target is later than this gap: {planned.reach.gap}.")
     after = "that is not in the archive now" if target.kind == LATEST else f"after {target}"

@@ -28,6 +28,7 @@ from ..postgres.disk_space import room_advice, spare_bytes
 from ..postgres.gateway import Session
 from ..postgres.local.processes import Processes
 from ..postgres.rebuild.clone import links
+from ..postgres.session import without_event_triggers
 from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress
@@ -179,9 +180,7 @@ class Scratch:
         :raises NotReachedError: recovery did not find its target.
         """
         recovery = {"restore_command": self._restore_command(), "recovery_target_timeline": str(timeline)}
-        if (pgdata.major_version(self.config.instance.binaries) or 0) >= 17:
-            # A login trigger could reject the sessions on the copy.
-            recovery["event_triggers"] = "off"
+        recovery |= without_event_triggers(pgdata.major_version(self.config.instance.binaries) or 0)
         with private_instance.directory(self.config.instance.config) as own:
             options = private_instance.options(own, {**SETTINGS, **recovery, **settings}, self.place)
             argv = ["setpriv", "--pdeathsig", "QUIT", *self._sandbox, self.config.instance.program("postgres")]

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..model.inventory import PORTS, Host, Inventory, Problem, is_number_in, mapping
 from ..model.replica import REPLICA_PREFIX
-from ..model.settings import HOT_STANDBY_LIMITS
+from ..model.settings import default_limits
 from ..postgres.config.setting_rules import OWNED, OWNED_BY_REPLICA, integer
 from ..postgres.config.sizing import CONNECTIONS
 from ..stacks.base import Stack
@@ -36,14 +36,14 @@ PER_REPLICA = 2
 SENDERS = 10
 
 
-def settings_of(node: Mapping[str, Any], own: Mapping[str, Any]) -> dict[str, Any]:
+def settings_of(node: Mapping[str, Any], own: Mapping[str, Any], version: int = 0) -> dict[str, Any]:
     """Return the PostgreSQL settings of a replica: those of a node, our defaults, and then its own.
 
     :param own: its value of ``pgha_postgresql_settings``, which may just be that of all hosts.
     """
     node, own = ({str(name).lower(): value for name, value in given.items()} for given in (node, own))
     settings = {**node, **DEFAULTS, **({} if own == node else own)}
-    for name, default in {**HOT_STANDBY_LIMITS, "max_connections": CONNECTIONS}.items():
+    for name, default in {**default_limits(version), "max_connections": CONNECTIONS}.items():
         least, chosen = integer(node.get(name, default)), integer(settings.get(name, default))
         if least is not None and chosen is not None and chosen < least:
             settings[name] = least

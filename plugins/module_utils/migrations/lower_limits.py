@@ -15,7 +15,7 @@ from ..common.deploy.releases import PACKAGE, Releases
 from ..common.errors import PghaError
 from ..common.verdict import Reason, unsafe
 from ..model.cluster import ClusterState
-from ..model.settings import HOT_STANDBY_LIMITS
+from ..model.settings import default_limits
 from ..postgres.config.setting_rules import integer
 from ..runtime.records import stored
 
@@ -31,7 +31,7 @@ def can_lower() -> bool:
 def refuse_lowered(cluster: ClusterState) -> None:
     """Refuse to lower a limit on a node of an earlier release, where PostgreSQL would not start again as a standby."""
     for node in cluster.nodes if cluster.capabilities.streaming else ():
-        wanted = HOT_STANDBY_LIMITS | dict(node.settings.wanted)
+        wanted = default_limits(node.data.version or 0) | dict(node.settings.wanted)
         in_wal = node.settings.in_wal.items() if node.settings.wanted and not node.settings.can_lower else ()
         if lower := [name for name, value in in_wal if (integer(wanted[name]) or 0) < value]:
             raise PghaError(

@@ -18,7 +18,6 @@ from .site import LAG_SECONDS
 
 ROLE = "pgha_move"
 """The superuser on both sides. The schema, the publication and the subscription have the same name."""
-OLDEST_VERSION = 15
 COPY_AGAIN = "copy_again"
 
 

@@ -9,19 +9,26 @@ import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-HOT_STANDBY_LIMITS = {
-    "max_connections": 100,
-    "max_worker_processes": 8,
-    "max_wal_senders": 10,
-    "max_prepared_transactions": 0,
-    "max_locks_per_transaction": 64,
-}
-"""The settings that must not be lower on a standby than in the WAL that it replays, with PostgreSQL's defaults."""
+from .versions import Since
+
+
+def default_limits(version: int) -> dict[str, int]:
+    """Return PostgreSQL's defaults of the settings that must not be lower on a standby than in the WAL it replays."""
+    return {
+        "max_connections": 100,
+        "max_worker_processes": 8,
+        "max_wal_senders": 10,
+        "max_prepared_transactions": 0,
+        "max_locks_per_transaction": 128 if version >= Since.DOUBLED_LOCKS else 64,
+    }
+
+
+HOT_STANDBY_LIMITS = tuple(default_limits(0))
 
 
 def origins_limit(version: int) -> str:
     """Return the setting that limits the replication origins of a major version."""
-    return "max_active_replication_origins" if version >= 18 else "max_replication_slots"
+    return "max_active_replication_origins" if version >= Since.ORIGINS_SETTING else "max_replication_slots"
 
 
 class Origin(enum.StrEnum):

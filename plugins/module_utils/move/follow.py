@@ -15,7 +15,8 @@ from typing import Protocol
 from ..common.errors import PghaError, one_line
 from ..common.text.sizes import rounded_size
 from ..common.text.sql import quoted
-from ..model.move import COPY_AGAIN, OLDEST_VERSION, ROLE
+from ..model.move import COPY_AGAIN, ROLE
+from ..model.versions import Since
 from ..postgres.disk_space import mounts_of, spare_bytes
 from . import definitions, gate, obstacles, schema, settings, shared_objects, stream
 from .obstacles import Obstacle
@@ -199,7 +200,7 @@ def plan(job: Job, source: Side, copy: Side, rehearse: Rehearsal | None = None) 
     places = mounts_of([job.data, *map(Path, job.directories)])
     if copy is job.own and todo and needed > (free := sum(map(spare_bytes, places.values()))):
         found.append(Obstacle(f"the copy needs {rounded_size(needed)}, and {copy.name} has {rounded_size(free)} free"))
-    if rehearse and job.can_dump(source, copy) and source.version >= OLDEST_VERSION:
+    if rehearse and job.can_dump(source, copy) and source.version >= Since.MOVE_SOURCE:
         frozen, closed = source.record.databases, source.column(obstacles.CLOSED)
         if first := [name for name in todo if name not in frozen and name not in closed]:
             found += rehearse(job, source, first, blocked=not all(obstacle.risk for obstacle in found))

@@ -19,6 +19,7 @@ from ..common.errors import PghaError
 from ..common.text.sql import literal, quoted
 from ..common.wait import wait_until
 from ..model.move import ROLE
+from ..model.versions import Since
 from ..postgres.gateway import Session
 from ..postgres.local.link import code_of
 from ..postgres.session import PINNED
@@ -240,7 +241,7 @@ def _gating(side: Side, table: Table) -> Iterator[str]:
         former = "'n'" if table.identity == "n" else "'d'"
         yield f"ALTER TABLE ONLY {table.name} REPLICA IDENTITY FULL"
     events = "INSERT OR UPDATE OR DELETE"
-    if not table.foreign or side.version >= 16:
+    if not table.foreign or side.version >= Since.FOREIGN_TRUNCATE_TRIGGERS:
         events += " OR TRUNCATE"
     yield f"CREATE TRIGGER {ROLE} BEFORE {events} ON {table.name} EXECUTE FUNCTION {ROLE}.gate({former})"
     yield f"ALTER TABLE ONLY {table.name} ENABLE ALWAYS TRIGGER {ROLE}"

@@ -9,8 +9,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ..common.errors import PghaError
-from ..model.move import OLDEST_VERSION, ROLE
+from ..model.move import ROLE
 from ..model.settings import origins_limit
+from ..model.versions import Since, decodes
 from .gate import OF_APPLICATION, RELATIONS
 from .shared_objects import ROLES
 from .side import Side
@@ -189,7 +190,7 @@ def _of_settings(side: Side, count: int) -> Iterator[Obstacle]:
     for name, least in needed.items():
         if int(settings[name]) < least:
             yield Obstacle(f"{name} is {settings[name]} on {side.name}, and {count} databases need {least}")
-    if settings["wal_level"] != "logical":
+    if not decodes(side.version, settings["wal_level"]):
         yield Obstacle(f"wal_level is {settings['wal_level']} on {side.name}: set it to logical, and restart")
     if settings["max_slot_wal_keep_size"] == "-1":
         yield Obstacle(f"max_slot_wal_keep_size is unlimited on {side.name}, so a slot could fill its disk")
@@ -211,8 +212,8 @@ def of_move(source: Side, copy: Side, directories: Sequence[str] | None) -> Iter
 
     :param directories: those that the copy has for tablespaces; None if they are not known here.
     """
-    if source.version < OLDEST_VERSION:
-        yield Obstacle(f"{source.name} runs PostgreSQL {source.version}, and a move needs at least {OLDEST_VERSION}")
+    if source.version < Since.MOVE_SOURCE:
+        yield Obstacle(f"{source.name} runs PostgreSQL {source.version}, and a move needs at least {Since.MOVE_SOURCE}")
         return
     databases, moving = source.databases(), source.record.databases
     if not databases:

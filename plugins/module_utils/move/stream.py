@@ -17,8 +17,9 @@ from typing import NamedTuple
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..model.move import ROLE
+from ..model.versions import Since
 from ..postgres.conninfo import connection_string
-from ..postgres.session import COPY, SINCE_17
+from ..postgres.session import COPY, without_transaction_timeout
 from . import gate
 from .side import LONG_SECONDS, SECONDS, Side
 
@@ -39,7 +40,8 @@ SUBSCRIPTION = f"""
 SELECT s.oid, subenabled, subconninfo,
     (SELECT extract(epoch FROM now() - last_msg_send_time)::float8 FROM pg_stat_subscription
      WHERE subid = s.oid AND relid IS NULL AND received_lsn IS NOT NULL LIMIT 1),
-    (SELECT apply_error_count + sync_error_count FROM pg_stat_subscription_stats WHERE subid = s.oid)
+    (SELECT sum(value::bigint)::bigint FROM pg_stat_subscription_stats AS stats, jsonb_each_text(to_jsonb(stats))
+     WHERE subid = s.oid AND key ~ '_error_count$')
 FROM pg_subscription AS s JOIN pg_database AS d ON d.oid = subdbid WHERE subname = '{ROLE}' AND datname = %s"""
 SLOT = """
 SELECT wal_status = 'lost' OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL OR restart_lsn IS NULL, active,
@@ -103,7 +105,7 @@ def damage(source: Side, copy: Side, database: str) -> str:
 
 def prepare_role(side: Side) -> None:
     """Exempt replication from the timeouts that the application or the cluster has set."""
-    settings = ROLE_SETTINGS | (SINCE_17 if side.version >= 17 else {})
+    settings = ROLE_SETTINGS | without_transaction_timeout(side.version)
     side.ask("; ".join(f"ALTER ROLE {ROLE} SET {name} = '{value}'" for name, value in settings.items()))
 
 
@@ -116,15 +118,15 @@ def subscribe(source: Side, copy: Side, database: str, *, copy_data: bool) -> No
     """Create a new slot, and a subscription that is disabled."""
     unsubscribe(copy, database)
     drop_slots(source, database, copy.identifier)
-    failover = ", false, false, true" if source.version >= 17 else ""
+    failover = ", false, false, true" if source.version >= Since.FAILOVER_SLOTS else ""
     create = f"SELECT FROM pg_create_logical_replication_slot(%s, 'pgoutput'{failover})"
     # It waits for the transactions that are running.
     source.ask(create, slot_name(database), database=database, seconds=LONG_SECONDS)
     # With asynchronous commits, a failover of the subscriber would skip rows.
     chosen = f"create_slot = false, enabled = false, copy_data = {copy_data}, streaming = on, synchronous_commit = on"
-    if copy.version >= 16:
+    if copy.version >= Since.RUN_AS_OWNER:
         chosen += ", run_as_owner = true"
-    if min(source.version, copy.version) >= 17:
+    if min(source.version, copy.version) >= Since.FAILOVER_SLOTS:
         chosen += ", failover = true"
     try:
         publications = ", ".join(gate.publications(source, database))

@@ -11,6 +11,7 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import StoredObjects
 from ..model.settings import Origin, origins_limit
+from ..model.versions import decodes
 from ..postgres.config.setting_rules import integer, word
 
 
@@ -20,7 +21,7 @@ def refuse_without_logical(first: NodeState) -> None:
     PostgreSQL would not start with a logical slot, and a promoted standby would serve no subscriber.
     """
     wanted = first.settings.wanted.get("wal_level")
-    if first.settings.wal_level == "logical" and wanted and str(wanted).lower() != "logical":
+    if first.settings.wal_level == "logical" and wanted and not decodes(first.data.version or 0, str(wanted).lower()):
         raise PghaError(
             f"The database on {first.name} runs with wal_level = logical, but the cluster would set {wanted}: "
             "PostgreSQL would not start if a logical replication slot exists.",
@@ -66,7 +67,8 @@ def refuse_too_few(cluster: ClusterState, kept: Collection[str]) -> None:
                     next_step=f"set {name} to {needed} or more in pgha_postgresql_settings. Nothing was changed.",
                 )
         logical = [slot.name for slot in stored.slots if slot.kind == "logical"]
-        if logical and "wal_level" not in overridden and word(wanted.get("wal_level", "replica")) != "logical":
+        wal_level = word(wanted.get("wal_level", "replica"))
+        if logical and "wal_level" not in overridden and not decodes(node.data.version or 0, wal_level):
             raise PghaError(
                 f"{node.name} has the logical replication slots {', '.join(logical)}, with which PostgreSQL does not "
                 "start unless wal_level is logical.",

@@ -15,13 +15,12 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.errors import PghaError
 from ..model.replication import SLOT_PREFIX
+from ..model.versions import Since
 from ..postgres.instance import Instance
 from ..upgrade.places import Upgrade
 from ..upgrade.steps import PASSIVE, PRIMARY, STANDBY, SWITCHED, Node, NodeFacts
 
 Nodes = Mapping[str, NodeFacts]
-OLDEST_TARGET = 16
-KEEPS_LOGICAL_SLOTS = KEEPS_SUBSCRIPTIONS = 17
 RESUBSCRIBE = (
     "TRUNCATE the subscribed tables, then run ALTER SUBSCRIPTION ... ENABLE and ALTER SUBSCRIPTION ... REFRESH "
     "PUBLICATION, which copies them again"
@@ -66,15 +65,18 @@ def _interrupted(nodes: Nodes) -> UpgradePlan:
 
 def _reset_subscriptions(primary: NodeFacts, old: Instance) -> str:
     """Return the subscriptions that lose their list of tables and their position."""
-    return ", ".join(primary.subscriptions) if old.version < KEEPS_SUBSCRIPTIONS else ""
+    return ", ".join(primary.subscriptions) if old.version < Since.UPGRADE_KEEPS_SUBSCRIPTIONS else ""
 
 
 def _obstacles(
     nodes: Nodes, primary: str, old: Instance, *, streaming: bool, accepted: Collection[str]
 ) -> Iterator[PghaError]:
     own = nodes[primary]
-    if own.new.version < max(old.version, OLDEST_TARGET):
+    if own.new.version < max(old.version, Since.UPGRADE_COPIES_LOCALE):
         yield _refused(f"postgresql_version is {own.new.version}, and the cluster runs {old.version}", "correct it")
+    if own.new.version >= Since.NO_RADIUS and "radius" in own.hba_methods:
+        reason = f"PostgreSQL {own.new.version} does not start with the method radius, which pg_hba.conf has"
+        yield _refused(reason, "replace it in postgresql_hba, and deploy that with the present version")
     if own.new.port != old.port:
         yield _refused("postgresql_port has changed too", "change one thing at a time")
     if any(one.paused for one in nodes.values()):
@@ -87,7 +89,7 @@ def _obstacles(
     if not streaming and own.new.data_directory != old.data_directory:
         keep = f"keep its path: set postgresql_data_directory: {old.data_directory}"
         yield _refused("the data must stay on the cluster's disk", keep)
-    kept = "logical" if old.version >= KEEPS_LOGICAL_SLOTS else ""
+    kept = "logical" if old.version >= Since.UPGRADE_KEEPS_LOGICAL_SLOTS else ""
     lost = [name for name, kind in own.slots.items() if not name.startswith(SLOT_PREFIX) and kind != kept]
     if lost and "slot_left_behind" not in accepted:
         accept = "drop them, or accept it: -e pgha_accept=slot_left_behind"

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ..model.versions import Since
+
 PINNED = {
     # Each caller has its own deadline, and a CHECKPOINT or a clone can take any time.
     "statement_timeout": "0",
@@ -45,11 +47,7 @@ PINNED = {
     "default_table_access_method": "heap",
 }
 """What every role may set, in every supported version."""
-SINCE_17 = {"transaction_timeout": "0"}
-"""An older server refuses a connection that names one of these."""
 SUPERUSER = {"session_preload_libraries": ""}
-SUPERUSER_SINCE_17 = {"event_triggers": "off"}
-"""A login trigger that fails or waits would fail the resource agent's monitor."""
 COPY = {
     "wal_sender_timeout": "1h",
     "tcp_user_timeout": "0",
@@ -73,14 +71,27 @@ PASSWORD = {
 """For a superuser's statement that contains a password: it must reach neither the server log nor the statistics."""
 
 
+def without_transaction_timeout(version: int) -> dict[str, str]:
+    """Return that setting, if the version has it. An older server refuses a connection that names it."""
+    return {"transaction_timeout": "0"} if version >= Since.TRANSACTION_TIMEOUT else {}
+
+
+def without_event_triggers(version: int) -> dict[str, str]:
+    """Return that setting, if the version has it. A login trigger can reject a session, or make it wait."""
+    return {"event_triggers": "off"} if version >= Since.EVENT_TRIGGERS_SETTING else {}
+
+
 def pinned(version: int = 0, *, superuser: bool = False) -> dict[str, str]:
     """Return the settings of a session.
 
     :param version: the server's major version; 0 for only what every supported version accepts.
     """
-    settings = PINNED | (SINCE_17 if version >= 17 else {})
+    settings = PINNED | without_transaction_timeout(version)
+    if version >= Since.RAW_PARSE_LOG:
+        # It would log the password in a statement.
+        settings["debug_print_raw_parse"] = "off"
     if superuser:
-        settings |= SUPERUSER | (SUPERUSER_SINCE_17 if version >= 17 else {})
+        settings |= SUPERUSER | without_event_triggers(version)
     return settings
 
 

@@ -12,6 +12,7 @@ from typing import Any
 from ..common.calls import Result, reads
 from ..common.errors import ParseError
 from ..common.runner import Runner, run
+from ..model.versions import numbers
 from .restarts import settings_in
 
 PROGRAMS, CONFIGURATION = Path("/usr/sbin"), Path("/etc")
@@ -23,10 +24,9 @@ def _version(runner: Runner, program: Path) -> list[int]:
     if not program.exists():
         return []
     done = runner([str(program), "-v" if program.name == "haproxy" else "--version"], timeout=30)
-    found = re.search(r"\d+(\.\d+)+", done.stdout + done.stderr)
-    if found is None:
+    if not (found := numbers(done.stdout + done.stderr)):
         raise ParseError("The version is not understood", where=str(program), said=done.stdout + done.stderr)
-    return [int(number) for number in found[0].split(".")]
+    return list(found)
 
 
 def read(runner: Runner, programs: Path = PROGRAMS, configuration: Path = CONFIGURATION) -> dict[str, dict[str, Any]]:

@@ -9,7 +9,6 @@ During a logical move it also runs ``move_watch``.
 from __future__ import annotations
 
 import logging
-import re
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -18,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..model.versions import Since, numbers
 from ..postgres.gateway import PoolerConsole
 from ..postgres.local.link import SqlSession
 from ..postgres.pooler import CONSOLE
@@ -28,12 +28,11 @@ LOG = logging.getLogger("pgha-pgbouncer-expiry")
 POLL_SECONDS = 5.0
 PAUSE_SECONDS = 100.0
 """Less than the default of query_wait_timeout, after which a waiting client gets an error."""
-SHOWS_STATE_SINCE = (1, 19)
 
 
 def _paused(console: SqlSession) -> Callable[[], bool]:
     """An older version does not say so, but then its clients wait although it has no server connection."""
-    if tuple(map(int, re.findall(r"\d+", console.ask("SHOW VERSION")[0][0]))) >= SHOWS_STATE_SINCE:
+    if numbers(console.ask("SHOW VERSION")[0][0]) >= Since.PGBOUNCER_SHOWS_STATE:
         return lambda: dict(console.ask("SHOW STATE"))["paused"] == "yes"
     return lambda: not console.ask("SHOW SERVERS") and any("waiting" in row[3] for row in console.ask("SHOW CLIENTS"))
 

@@ -14,9 +14,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..model.versions import Since, dotted
+
 SESSION, TRANSACTION = "session", "transaction"
 MODES = (SESSION, TRANSACTION, "statement")
-TRACKS_SINCE = (1, 21)
 TRACKED_STATEMENTS = 200
 POOL_SIZE = 20
 SESSION_POOL_SIZE = 100
@@ -62,7 +63,7 @@ def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any])
     :param installed: for each host, ``version`` as numbers, and the ``pool_mode`` that it is configured with, if any.
     """
     version = min(tuple(host["version"]) for host in installed)
-    can_track, current = version >= TRACKS_SINCE, {host.get("pool_mode") for host in installed}
+    can_track, current = version >= Since.PGBOUNCER_TRACKS_STATEMENTS, {host.get("pool_mode") for host in installed}
     kept = next((mode for mode in MODES if mode in current and mode != SESSION), SESSION)
     mode = str(settings.get("pool_mode", kept)).lower()
     if mode == SESSION:
@@ -74,7 +75,7 @@ def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any])
         return Pooling(chosen, refusal=refusal)
     return Pooling(
         chosen | _forgetting(settings),
-        f"PgBouncer {'.'.join(map(str, version))} does not track prepared statements in {mode} mode"
+        f"PgBouncer {dotted(version)} does not track prepared statements in {mode} mode"
         f"{' with max_prepared_statements 0' if can_track else ''}, so psycopg 3, asyncpg and JDBC fail at their "
         "defaults. Set pgha_pgbouncer.settings.pool_mode to session, or see docs/guides/drivers.md.",
         refusal,

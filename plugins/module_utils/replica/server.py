@@ -10,6 +10,7 @@ import signal
 from pathlib import Path
 
 from ..common.system.proc import send_signal
+from ..model.versions import BUFFER_PIN_EVENTS
 from ..postgres.config import auto_conf
 from ..postgres.local.upstream import read
 from ..runtime.site_state import Phase, SiteState
@@ -24,7 +25,7 @@ FIXED = {
     # pg_receivewal also works here while a report holds back the replay.
     "wal_recycle": "off",
 }
-CONFLICTS = ("RecoveryConflictSnapshot", "RecoveryConflictTablespace", "BufferPin", "relation")
+CONFLICTS = ("RecoveryConflictSnapshot", "RecoveryConflictTablespace", "relation", *BUFFER_PIN_EVENTS)
 """The wait events of a startup process that waits for a query."""
 RESERVE_BYTES, RESERVE_SHARE = 4 * 2**30, 0.1
 """The smaller of these stays free. WAL is removed only at a restartpoint, and more arrives until then."""

@@ -11,6 +11,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.unknown import Unknown
+from ..model.versions import Since
 from ..postgres.gateway import Session, ask
 from .compatibility import Dependent, Rules, Use
 
@@ -89,7 +90,7 @@ def rules(session: Session, oid: int, provider: str) -> Rules:
         (oid,),
     )
     query = f"SELECT pg_collation_actual_version({oid})"
-    if oid == DEFAULT and major >= 15:
+    if oid == DEFAULT and major >= Since.DATABASE_COLLATION_VERSION:
         query = "SELECT pg_database_collation_actual_version(oid) FROM pg_database WHERE datname = current_database()"
     found = Rules(session.ask(query)[0][0] or NO_VERSION)
     # ICU always has a version, and its order also depends on options of the collation.

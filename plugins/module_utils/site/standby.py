@@ -24,6 +24,7 @@ from ..common.text.sql import quoted
 from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
+from ..model.versions import Since
 from ..patroni.settings import slot_of
 from ..postgres import harmless_log, pgdata, server_log
 from ..postgres.config import auto_conf, private_instance
@@ -137,7 +138,7 @@ class Standby:
             "hot_standby_feedback": "off",
             "wal_receiver_timeout": TIMEOUT,
         }
-        if (pgdata.data_version(config.data) or 0) >= 17:
+        if (pgdata.data_version(config.data) or 0) >= Since.FAILOVER_SLOTS:
             settings["sync_replication_slots"] = "off"
         if config.apply_delay_seconds:
             # A recycled segment could replace one that pg_receivewal has just begun.

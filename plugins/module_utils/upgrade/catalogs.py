@@ -11,6 +11,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
+from ..model.versions import Since
 from ..postgres import gateway
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
@@ -47,7 +48,7 @@ def everywhere(instance: Instance, statement: str) -> Iterator[tuple[Any, ...]]:
 
 
 def survey(instance: Instance) -> dict[str, Any]:
-    """Return the extensions, slots and subscriptions of a primary."""
+    """Return the extensions, slots, subscriptions and authentication methods of a primary."""
     extensions = {name for _database, name in everywhere(instance, "SELECT extname FROM pg_extension")}
     slots = ask(instance, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
     streaming = ask(instance, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
@@ -56,6 +57,7 @@ def survey(instance: Instance) -> dict[str, Any]:
         "relations": sum(row[1] for row in counts),
         "large_objects": sum(row[2] for row in counts),
         "extensions": sorted(extensions),
+        "hba_methods": [name for (name,) in ask(instance, "SELECT DISTINCT auth_method FROM pg_hba_file_rules")],
         "slots": dict(slots),
         "streaming": [name for (name,) in streaming],
         "subscriptions": [name for (name,) in ask(instance, subscriptions.LISTED)],
@@ -101,7 +103,7 @@ def analyze(instance: Instance, rough: bool) -> list[str]:
     """
     argv = [instance.program("vacuumdb"), "--all", "--analyze-only", "--jobs=2", "--quiet"]
     environment = private_instance.environment(instance.socket_directory, instance.port, instance.version)
-    if instance.version >= 18:
+    if instance.version >= Since.UPGRADE_KEEPS_STATISTICS:
         if rough:
             return []
         argv.append("--missing-stats-only")

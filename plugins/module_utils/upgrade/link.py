@@ -16,6 +16,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import output_of, run
 from ..common.wait import wait_until
+from ..model.versions import Since
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import CHECKPOINT_SECONDS
@@ -57,7 +58,7 @@ def _initdb(upgrade: Upgrade) -> None:
     argv += ["--encoding=UTF8", f"--wal-segsize={control.segment_bytes // 2**20}"]
     if control.checksums:
         argv.append("--data-checksums")
-    elif upgrade.new.version >= 18:
+    elif upgrade.new.version >= Since.CHECKSUMS_BY_DEFAULT:
         argv.append("--no-data-checksums")
     output_of(argv, "initdb of the new version failed.", timeout=UPGRADE_SECONDS)
 
@@ -78,7 +79,7 @@ def _lock_room(old: Instance) -> str:
     """
     tables = sum(count for _database, count in catalogs.everywhere(old, catalogs.TABLES))
     ((locks,),) = catalogs.ask(old, "SELECT current_setting('max_locks_per_transaction')::int")
-    name = "autovacuum_worker_slots" if old.version >= 18 else "autovacuum_max_workers"
+    name = "autovacuum_worker_slots" if old.version >= Since.AUTOVACUUM_WORKER_SLOTS else "autovacuum_max_workers"
     return f"-c {name}={tables // locks + 3}"
 
 

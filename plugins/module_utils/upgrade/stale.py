@@ -22,11 +22,13 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.wait import wait_until
+from ..model.versions import Since
 from ..postgres.config import private_instance
 from ..postgres.contents.verification import DATABASES
 from ..postgres.gateway import CHECKPOINT_SECONDS, Session, ask
 from ..postgres.local.processes import Processes
 from ..postgres.local.slots import SLOT
+from ..postgres.session import without_event_triggers
 from .catalogs import ANALYZE_SECONDS
 from .places import Upgrade
 
@@ -39,7 +41,7 @@ SETTINGS = {
 }
 STALE = r"""
 WITH upgrade AS (
-    SELECT %s::int AS new, datlocprovider, row ->> 'datlocale' AS locale,
+    SELECT %s::bool AS refolded, %s::bool AS recoded, datlocprovider, row ->> 'datlocale' AS locale,
            pg_encoding_max_length(encoding) > 1 AS multibyte,
            datcollversion <> pg_database_collation_actual_version(oid) AS resorted
     FROM pg_database, to_jsonb(pg_database) AS row WHERE datname = current_database()
@@ -68,10 +70,10 @@ FROM upgrade, objects AS o JOIN pg_class AS c USING (oid)
 WHERE c.oid >= 16384 AND relkind IN ('i', 'r') AND relpersistence <> 't' AND (
     keys && ARRAY(SELECT oid FROM collations WHERE collations.resorted)
     -- Text search: 18 and 19 have other stemmers, and fold case by the database's provider.
-    OR new >= 18 AND tree ~ ':(func|op)resulttype 361[45] '
+    OR refolded AND tree ~ ':(func|op)resulttype 361[45] '
     OR EXISTS (SELECT FROM pg_opclass WHERE oid = ANY (classes) AND (
-        opcname ~ '_trgm_ops$' AND (new >= 19 OR new = 18 AND datlocprovider <> 'c')
-        OR opcname ~ 'ltree_ops$' AND new >= 18 AND (datlocprovider <> 'c' OR multibyte)))
+        opcname ~ '_trgm_ops$' AND (recoded OR refolded AND datlocprovider <> 'c')
+        OR opcname ~ 'ltree_ops$' AND refolded AND (datlocprovider <> 'c' OR multibyte)))
     OR EXISTS (
         SELECT FROM regexp_matches(tree, ':(?:op)?funcid (\d+) [^{}]*:inputcollid (\d+)', 'g') AS call
              JOIN pg_proc AS p ON p.oid = call[1]::oid LEFT JOIN collations AS used ON used.oid = call[2]::oid,
@@ -80,8 +82,8 @@ WHERE c.oid >= 16384 AND relkind IN ('i', 'r') AND relpersistence <> 't' AND (
            OR used.recased AND (p.oid >= 16384 OR proname ~ '^(lower|upper|initcap|casefold)$|icn?like|regex')
            -- Their tables grow with each release.
            OR source ~* 'unaccent|\m(is_)?normalized?\M|unicode_assigned'
-           OR new >= 18 AND source ~* 'to_tsvector|to_tsquery|ts_lexize|show_trgm'
-           OR new >= 19 AND source ~* 'soundex|metaphone'))
+           OR refolded AND source ~* 'to_tsvector|to_tsquery|ts_lexize|show_trgm'
+           OR recoded AND source ~* 'soundex|metaphone'))
 ORDER BY relpages, 1, 3
 """
 """What the migration notes of each release name, and what depends on a collation whose version has changed."""
@@ -116,9 +118,9 @@ class Repair:
 
 def find(login: Mapping[str, Any], new: int) -> list[Repair]:
     """Return the repairs, from a server of either version. Only the new one knows all changes of collations."""
-    repairs = []
+    repairs, changes = [], (new >= Since.TEXT_FOLDED_BY_PROVIDER, new >= Since.TRIGRAMS_AND_PHONETICS_CHANGED)
     for (database,) in ask(login, DATABASES):
-        rows = ask({**login, "dbname": database}, STALE, (new,), seconds=CHECKPOINT_SECONDS)
+        rows = ask({**login, "dbname": database}, STALE, changes, seconds=CHECKPOINT_SECONDS)
         for oid, name, column, blocks, owner, expression, kind, size, base in rows:
             if column:
                 # PostgreSQL computes it again only if a column that it reads is assigned.
@@ -152,7 +154,7 @@ def _left_to_the_operator(login: Mapping[str, Any], new: int) -> list[str]:
     return [
         f"In the database {database}, {name} holds tsvector values whose expression PostgreSQL does not know. Version "
         f"{new} stems and folds some words differently, so searches can miss them until you compute them again."
-        for (database,) in (ask(login, DATABASES) if new >= 18 else [])
+        for (database,) in (ask(login, DATABASES) if new >= Since.TEXT_FOLDED_BY_PROVIDER else [])
         for (name,) in ask({**login, "dbname": database}, WRITTEN_BY_CLIENTS, seconds=CHECKPOINT_SECONDS)
     ]
 
@@ -169,7 +171,7 @@ def _pending(upgrade: Upgrade) -> list[Repair]:
 @contextlib.contextmanager
 def _private(upgrade: Upgrade, data: Path, *words: str) -> Iterator[dict[str, Any]]:
     """Run the new version without clients and workers, and yield its login. It ends with this process."""
-    settings = SETTINGS | ({"event_triggers": "off"} if upgrade.new.version >= 17 else {})
+    settings = SETTINGS | without_event_triggers(upgrade.new.version)
     with private_instance.directory(upgrade.old.config) as own, (own / "log").open("wb") as log:
         argv = ["setpriv", "--pdeathsig", "QUIT", upgrade.new.program("postgres"), "-D", str(data), *words]
         argv += private_instance.options(own, settings, data)

@@ -190,6 +190,7 @@ class NodeFacts:
     relations: int = 0
     large_objects: int = 0
     repairs: Sequence[str] = ()
+    hba_methods: Sequence[str] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:

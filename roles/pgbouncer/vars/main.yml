@@ -22,7 +22,8 @@ __pgbouncer_pooling: >-
   | map(attribute='__pgbouncer_found.proxies.pgbouncer') | pgha.cluster.pooling(pgbouncer_settings) }}
 # Before 1.20, auth_query can only run in the database that the client asks for.
 __pgbouncer_lookup: >-
-  {{ {'auth_dbname': 'postgres'} if pgbouncer_central_lookup and __pgbouncer_found.proxies.pgbouncer.version >= [1, 20] else {} }}
+  {{ {'auth_dbname': 'postgres'}
+  if pgbouncer_central_lookup and __pgbouncer_found.proxies.pgbouncer.version | pgha.cluster._has('PGBOUNCER_AUTH_DBNAME') else {} }}
 __pgbouncer_restarts: >-
   {{ lookup('ansible.builtin.template', 'pgbouncer.ini.j2') | pgha.cluster._restarts('pgbouncer', __pgbouncer_found.proxies.pgbouncer.settings) }}
 __pgbouncer_defaults:

@@ -32,7 +32,8 @@ __postgresql_archive_by_command:
   # What the loss of all nodes can cost.
   archive_timeout: 5min
 __postgresql_syncs_slots: >-
-  {{ postgresql_failover_slots and postgresql_version | int >= 17 and postgresql_settings.wal_level | default('') | lower == 'logical' }}
+  {{ postgresql_failover_slots and postgresql_version | pgha.cluster._has('FAILOVER_SLOTS')
+  and postgresql_settings.wal_level | default('') | lower == 'logical' }}
 __postgresql_slot_settings:
   sync_replication_slots: true
   hot_standby_feedback: true

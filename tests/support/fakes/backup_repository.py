@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import LOG_TO_STDERR, PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
 NOON = 1767268800
@@ -73,5 +73,5 @@ class Repository:
         """Run a command."""
         if argv[2] in ("info", "repo-ls", "repo-get"):
             return Completed(0, self._answer(argv[2], argv[-1]), "")
-        self.calls.append(list(argv[2:]))
+        self.calls.append([word for word in argv[2:] if word not in LOG_TO_STDERR])
         return Completed(0, "", "")

@@ -12,6 +12,7 @@ from typing import Any
 from ...common.text import spellings
 from ...common.text.sizes import size_in_bytes
 from ...model.inventory import PORTS, Inventory, Problem, among, is_number_in, mapping
+from ...model.versions import Since
 from ...postgres.config.sizing import CONNECTIONS
 from ...proxy import pgbouncer
 from ...proxy.pgpool import MAX_PASSWORD_BYTES
@@ -150,7 +151,7 @@ def _pool_warnings(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator
     for name, keys in POOL_SIZES.items():
         settings = proxies.get(name, {}).get("settings", {})
         if name == "pgbouncer" and name in proxies:
-            settings = pgbouncer.pooling([{"version": pgbouncer.TRACKS_SINCE}], settings).settings
+            settings = pgbouncer.pooling([{"version": Since.PGBOUNCER_TRACKS_STATEMENTS}], settings).settings
         for key in keys:
             size = spellings.integer(settings.get(key))
             if isinstance(size, int) and isinstance(allowed, int) and size > allowed - RESERVED_CONNECTIONS:

@@ -21,8 +21,8 @@ _NAME = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)?")
 _IDENTIFIER_LISTS = frozenset({"search_path", "temp_tablespaces"})
 _PATH_LISTS = frozenset(
     {
-        "local_preload_libraries", "oauth_validator_libraries", "session_preload_libraries",
-        "shared_preload_libraries", "unix_socket_directories",
+        "local_preload_libraries", "oauth_validator_libraries", "output_plugin_libraries",
+        "session_preload_libraries", "shared_preload_libraries", "unix_socket_directories",
     }
 )  # fmt: skip
 _COLON_LISTS = frozenset(

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from ...common.errors import PghaError
 from ...common.runner import Runner, as_user
 from ...common.system.users import acting_as
-from ...model.settings import HOT_STANDBY_LIMITS
+from ...model.settings import HOT_STANDBY_LIMITS, default_limits
 from .. import pgdata
 from ..config import conf_lines
 from ..config.setting_rules import integer
@@ -28,7 +28,7 @@ def lacking(instance: Instance, runner: Runner) -> dict[str, str]:
         with acting_as(instance.owner):
             lines = conf_lines.in_effect(conf_lines.read(instance.postgresql_conf, instance.data))
         control = pgdata.control(instance.data, instance.binaries, as_user(runner, instance.owner))
-        wanted = HOT_STANDBY_LIMITS | {
+        wanted = default_limits(pgdata.data_version(instance.data) or 0) | {
             name: integer(line.value) or 0 for name, line in lines.items() if name in HOT_STANDBY_LIMITS
         }
         return above(control.settings, wanted) if control else {}

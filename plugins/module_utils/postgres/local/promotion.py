@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ...common.runner import Runner
+from ...model.versions import BUFFER_PIN_EVENTS
 from ..instance import Instance
 from .link import QUERY_SECONDS, SqlSession
 
 PROMOTE_RETRY_SECONDS = 0.01
 RECOVERING = "SELECT pg_is_in_recovery()"
-BLOCKED = """EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))"""
+BLOCKED = f"""EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type = 'Lock' OR wait_event IN {BUFFER_PIN_EVENTS}))"""
 """Whether queries block WAL replay on a standby.
 
 They can do so for max_standby_streaming_delay, 30 seconds by default (PostgreSQL documentation, "Handling Query

@@ -29,6 +29,7 @@ from typing import Any, TextIO
 from ...common.errors import PghaError, one_line
 from ...common.files import sync
 from ...common.runner import Completed, Runner, run
+from ...model.versions import Since
 from ...runtime.records import write_json
 from .. import gateway, parse, pgdata
 from ..config.start_guard import permitted
@@ -296,8 +297,9 @@ class Rewinder:
         divergence = promoted_at or history.switch_point(control.reached_timeline)
         if divergence is None:
             raise PghaError("The timeline of the data directory is not an ancestor of the primary's.")
-        # Before PostgreSQL 16, pg_rewind takes the timeline from the last checkpoint, which a standby may have passed.
-        misled = control.timeline < control.reached_timeline and (pgdata.data_version(self.data) or 0) < 16
+        # An older pg_rewind takes the timeline from the last checkpoint, which a standby may have passed.
+        is_older = (pgdata.data_version(self.data) or 0) < Since.REWIND_READS_REACHED_TIMELINE
+        misled = is_older and control.timeline < control.reached_timeline
         if control.state not in CLEAN_SHUTDOWN or misled:
             self.recover()
         common = self._common_wal(control, history, divergence)

@@ -78,6 +78,11 @@ def test_no_node_can_have_the_name_or_the_slot_of_a_replica():
     assert replica_slot("R1.example") == "pgha__replica_r1_example" != slot_name("replica-r1.example")
 
 
+@pytest.mark.parametrize(("version", "locks"), [(18, 100), (19, 128)])
+def test_a_replica_has_at_least_the_default_limit_of_its_version(version, locks):
+    assert settings_of({}, {"max_locks_per_transaction": 100}, version)["max_locks_per_transaction"] == locks
+
+
 def test_a_replica_has_the_nodes_settings_then_our_defaults_then_its_own_but_no_lower_limit():
     node = {"shared_preload_libraries": "pg_cron", "hot_standby_feedback": "on", "max_locks_per_transaction": 128}
     assert settings_of(node, node)["hot_standby_feedback"] == "off"

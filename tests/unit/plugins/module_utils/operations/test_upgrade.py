@@ -50,6 +50,7 @@ def test_each_node_gets_its_order():
     [
         (({"new": places(14)},), "the cluster runs 15"),
         (({"new": places(17, port=5433)},), "postgresql_port"),
+        (({"new": places(19), "hba_methods": ["peer", "radius"]},), "19 does not start with the method radius"),
         (({"role": "stopped"},), "not exactly one primary"),
         (({"redundant": False},), "not redundant"),
         (({"streaming": []},), "n2 is not streaming"),

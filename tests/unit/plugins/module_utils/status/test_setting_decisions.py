@@ -10,6 +10,7 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import setting_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.model.settings import HOT_STANDBY_LIMITS
+from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import PRERELEASE, RELEASED
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import setting_rules
 from ansible_collections.pgha.cluster.plugins.module_utils.status import settings
@@ -36,7 +37,7 @@ UNLISTED = {"role", "pg_stat_statements.track_utility"}
 """Not shown by pg_settings."""
 
 
-@pytest.mark.parametrize("version", [15, 17, 18])
+@pytest.mark.parametrize("version", [*RELEASED, PRERELEASE])
 def test_every_setting_has_a_decision(version: int) -> None:
     settable = {name for name, context in VERSIONS[version].items() if context != "internal"}
     assert not settable.difference(OTHERS, *DECIDED.values())
@@ -47,7 +48,7 @@ def test_every_decision_is_about_a_setting_that_exists() -> None:
     assert not OTHERS & set().union(*DECIDED.values())
 
 
-@pytest.mark.parametrize("version", [15, 17, 18])
+@pytest.mark.parametrize("version", [*RELEASED, PRERELEASE])
 def test_a_session_names_only_what_its_server_and_its_role_can_set(version: int) -> None:
     """PostgreSQL refuses the connection otherwise."""
     contexts = VERSIONS[version]
