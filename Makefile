@@ -84,8 +84,15 @@ test-setups: venv programs ## All server tests of some set-ups (SETUPS="vote mov
 	@python -m tests.runner $(SETUPS)
 
 .PHONY: test-all
-test-all: venv programs ## The checks, every set-up and Molecule, for hours; resumes on the same commit (LABS=2)
+test-all: venv programs ## The checks, each PostgreSQL version, every set-up and Molecule, for hours; resumes on the same commit (LABS=2)
 	@python -m tests.runner --all $(if $(LABS),--labs $(LABS))
+
+.PHONY: test-version
+test-version: venv programs ## The local tests that start PostgreSQL, on one version and with the tools of Debian testing (POSTGRESQL=15|16|17|18|19 MATCH=expression)
+	$(if $(POSTGRESQL),,$(error Name it, as in POSTGRESQL=18))
+	@mkdir -p build
+	PYTHONPATH=$(COLLECTIONS) python -m tests.versions $(POSTGRESQL) -q -rfEs --dist=loadfile --numprocesses=$(WORKERS) \
+		--junitxml=build/postgresql-$(POSTGRESQL).xml $(if $(MATCH),-k '$(MATCH)')
 
 .PHONY: test-debian-testing
 test-debian-testing: ## A stack's journey on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
@@ -214,4 +221,5 @@ galaxy: venv ## Lint the plugin documentation, and check the archive as Galaxy d
 .PHONY: clean
 clean: ## Remove everything that these targets created, lab images included (for a running lab, see demo-down)
 	tools/clean-images
+	if [ -w /var/cache ]; then rm -rf /var/cache/pgha-tests; fi
 	rm -rf .venv .collections .cache build .mypy_cache .ruff_cache .pytest_cache .hypothesis .ansible tests/output

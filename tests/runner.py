@@ -24,6 +24,7 @@ from .support.servers.setups import SETUPS
 PROJECT = Path(__file__).resolve().parents[1]
 BUILD = PROJECT / "build"
 CHECKS, MOLECULE = "checks", "molecule"
+VERSIONS = {f"postgresql-{major}": major for major in (15, 16, 17, 18)}
 EVERY_RUN, PAIRS = "three", ("pacemaker", "vote", "patroni", "keepalived")
 """`make test` runs one of the pairs. It leaves out their long steps, unless it is their turn in the rotation."""
 ROTATION = (
@@ -60,7 +61,7 @@ class Outcome:
 
 
 def job_of(name: str, *, whole: bool = True) -> Job:
-    """Return the job of the checks, of Molecule or of a set-up.
+    """Return the job of the checks, of a version, of Molecule or of a set-up.
 
     :param whole: with the slow checks, or the long steps.
     """
@@ -69,6 +70,8 @@ def job_of(name: str, *, whole: bool = True) -> Job:
         return Job(
             name, ["nice", "-n", "10", "make", "-k", "check", *(["check-slow"] if whole else [])], "results/**/*.xml"
         )
+    if name in VERSIONS:
+        return Job(name, ["nice", "-n", "10", "make", "test-version", f"POSTGRESQL={VERSIONS[name]}"], f"{name}.xml")
     if name == MOLECULE:
         return Job(name, ["molecule", "test", "--all"], f"{name}.xml")
     selection = f"setup(name='{name}')" if whole else f"setup(name='{name}') and not long"
@@ -117,7 +120,7 @@ def outcome_of(job: Job) -> Outcome:
         found = [child for child in case if child.tag in ("failure", "error", "skipped")]
         if not found:
             outcome.passed += 1
-        elif found[0].tag == "skipped" and job.name == CHECKS:
+        elif found[0].tag == "skipped" and job.name in (CHECKS, *VERSIONS):
             outcome.skipped += 1
         else:
             outcome.failures[f"{case.get('classname')}::{case.get('name')}"] = f"{found[0].tag}\n{found[0].text or ''}"
@@ -169,7 +172,7 @@ def default_jobs(turn: int, rotating: str | None = None) -> list[Job]:
 
 def main() -> int:
     """Run the jobs, print the summary, and return the exit status."""
-    everything = [CHECKS, *SETUPS, MOLECULE]
+    everything = [CHECKS, *VERSIONS, *SETUPS, MOLECULE]
     parser = argparse.ArgumentParser(prog="python -m tests.runner", description=__doc__)
     parser.add_argument("jobs", nargs="*", metavar="JOB", help=f"run only these: {', '.join(everything)}")
     parser.add_argument("--all", action="store_true", help="run every job that has not passed on this commit")

@@ -10,33 +10,32 @@ import subprocess
 import sys
 from pathlib import Path
 
+from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import PRERELEASE, RELEASED, Since
+
 from .support import builds
 
 TESTS = Path(__file__).resolve().parent
-RELEASED = (15, 16, 17, 18)
-PRERELEASE = 19
+SUITES = {15: "bookworm", 17: "trixie", 18: "forky", PRERELEASE: "experimental"}
+"""Debian's builds have ICU, translations and pg_cron. The other versions come from conda-forge."""
 STARTS_POSTGRESQL = re.compile(
     r"support\.local(\.| import .*)(backups|busy_postgres|legacy|moves|postgres|proxies|publisher|sites)\b"
 )
 
 
 def programs_of(version: int) -> Path:
-    """Return the directory of a version's programs. The host's own comes first, because it has every feature."""
+    """Return the directory of a version's programs."""
     if (installed := Path(f"/usr/lib/postgresql/{version}/bin")).joinpath("initdb").exists():
         return installed
-    return builds.prerelease(version) if version == PRERELEASE else builds.prefix(str(version)) / "bin"
+    return builds.from_debian(version, SUITES[version]) if version in SUITES else builds.prefix(str(version)) / "bin"
 
 
 def missing_features(programs: Path) -> list[str]:
     """Return the markers of the tests that this build cannot run."""
-
-    def config(option: str) -> str:
-        return subprocess.run([programs / "pg_config", option], capture_output=True, text=True, check=True).stdout
-
+    options = builds.pg_config(programs, "--configure")
     has = {
-        "pg_cron": Path(config("--pkglibdir").strip(), "pg_cron.so").exists(),
-        "icu": "--without-icu" not in config("--configure"),
-        "translations": "--enable-nls" in config("--configure"),
+        "pg_cron": builds.has_pg_cron(programs),
+        "icu": "--without-icu" not in options,
+        "translations": "--enable-nls" in options,
     }
     return [marker for marker, present in has.items() if not present]
 
@@ -58,8 +57,7 @@ def main() -> None:
     if os.geteuid() != 0:
         parser.error("these tests need root")
     programs = programs_of(options.version)
-    # 17 is the first that an upgrade can leave with wrong indexes.
-    previous = programs_of(options.version - 1) if options.version > 17 else programs
+    previous = programs_of(options.version - 1) if options.version >= Since.TEXT_FOLDED_BY_PROVIDER else programs
     use_tools(builds.newest_tools())
     if missing := missing_features(programs):
         print(f"NOT RUN, because {programs} lacks it: the tests marked {', '.join(missing)}", flush=True)
@@ -67,6 +65,7 @@ def main() -> None:
     selection = [f"--override-ini=testpaths={' '.join(str(path.relative_to(TESTS.parent)) for path in files)}"]
     selection += ["-m", " and ".join(f"not {marker}" for marker in missing)]
     os.environ |= {"PGHA_TEST_POSTGRES": str(programs), "PGHA_TEST_OLD_POSTGRES": str(previous)}
+    os.environ.pop("PYTHONPATH", None)
     os.execv(sys.executable, [sys.executable, "-m", "pytest", *selection, *options.pytest])
 
 

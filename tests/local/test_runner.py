@@ -9,6 +9,7 @@ import threading
 import time
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import RELEASED
 from ansible_collections.pgha.cluster.tests import runner
 
 
@@ -46,3 +47,7 @@ def test_each_run_has_three_nodes_and_any_four_in_a_row_have_every_streaming_sta
         assert runs[turn].keys() >= {"checks", "three", whole}
         assert whole in runner.SETUPS and f"setup(name='{whole}')" in runs[turn][whole]
         assert set().union(*runs[turn : turn + 4]) >= {"pacemaker", "vote", "keepalived", "patroni"}
+
+
+def test_each_supported_version_has_a_job():
+    assert [runner.job_of(name).argv[-1] for name in runner.VERSIONS] == [f"POSTGRESQL={major}" for major in RELEASED]

@@ -57,11 +57,11 @@ def prefix(version: str) -> Path:
     return _cached(f"postgresql-{version}", fetch)
 
 
-def _unpack(root: Path, packages: Iterable[str], *options: str) -> None:
-    """Unpack packages of Debian testing with all that they depend on, and install nothing."""
+def _unpack(root: Path, suite: str, packages: Iterable[str], *options: str) -> None:
+    """Unpack Debian's packages with all that they depend on, and install nothing."""
     if "false" in _run("apt-config", "shell", "CHECK", "Acquire::Check-Valid-Until/b"):
         options = (*options, '--aptopt=Acquire::Check-Valid-Until "false"')
-    _run("mmdebstrap", "--variant=extract", f"--include={','.join(packages)}", *options, "testing", root)
+    _run("mmdebstrap", "--variant=extract", f"--include={','.join(packages)}", *options, suite, root)
 
 
 def _relocate(root: Path, programs: Iterable[Path]) -> None:
@@ -78,23 +78,35 @@ def newest_tools() -> dict[Path, Path]:
     """Return the tools of Debian testing, each by the path at which a node has it."""
 
     def fetch(root: Path) -> None:
-        _unpack(root, TOOLS)
+        _unpack(root, "testing", TOOLS)
         _relocate(root, (root / program for program in TOOLS.values()))
 
     root = _cached("debian-testing", fetch)
     return {Path("/", program): root / program for program in TOOLS.values()}
 
 
-def prerelease(version: int) -> Path:
-    """Return the directory of the programs of a beta or a release candidate, from Debian experimental."""
-    programs = f"usr/lib/postgresql/{version}/bin"
+def from_debian(version: int, suite: str) -> Path:
+    """Return the directory of the programs of a suite's PostgreSQL. Only experimental has no pg_cron for it."""
+    programs, server = f"usr/lib/postgresql/{version}/bin", f"postgresql-{version}"
 
     def fetch(root: Path) -> None:
-        source = """--setup-hook=sed -i 'p; s/ testing / experimental /' "$1"/etc/apt/sources.list"""
-        # It can be built against the C library of that suite.
-        pin = f"Package: src:glibc src:postgresql-{version}\nPin: release a=experimental\nPin-Priority: 990"
-        preference = f"""--setup-hook=echo '{pin}' > "$1"/etc/apt/preferences"""
-        _unpack(root, [f"postgresql-{version}"], source, preference)
+        if suite == "experimental":
+            source = """--setup-hook=sed -i 'p; s/ testing / experimental /' "$1"/etc/apt/sources.list"""
+            # It can be built against the C library of that suite.
+            pin = f"Package: src:glibc src:{server}\nPin: release a=experimental\nPin-Priority: 990"
+            _unpack(root, "testing", [server], source, f"""--setup-hook=echo '{pin}' > "$1"/etc/apt/preferences""")
+        else:
+            _unpack(root, suite, [server, f"{server}-cron"])
         _relocate(root, (root / programs).iterdir())
 
-    return _cached(f"debian-experimental-{version}", fetch) / programs
+    return _cached(f"debian-{suite}-{version}", fetch) / programs
+
+
+def pg_config(programs: Path, option: str) -> str:
+    """Return one fact about a build."""
+    return _run(programs / "pg_config", option)
+
+
+def has_pg_cron(programs: Path) -> bool:
+    """Return whether a build has that extension."""
+    return Path(pg_config(programs, "--pkglibdir"), "pg_cron.so").exists()

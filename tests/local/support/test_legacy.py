@@ -5,13 +5,13 @@
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
-from ansible_collections.pgha.cluster.tests.support.local.legacy import SETTINGS, legacy_on, sql_of
+from ansible_collections.pgha.cluster.tests.support.local.legacy import legacy_on, settings, sql_of
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 @pytest.mark.slow
 def test_a_plain_dump_and_restore_changes_its_answers():
-    with local_postgres(*SETTINGS) as server, legacy_on(server):
+    with local_postgres(*settings()) as server, legacy_on(server):
         before = legacy.answers(sql_of(server))
         assert "no rows" not in before.values()
         assert sql_of(server)(legacy.FOREIGN_ROWS) == "3"

@@ -155,10 +155,10 @@ class Writers:
 
 
 @contextlib.contextmanager
-def pair_with(*statements: str, settings: tuple[str, ...] = ()) -> Iterator[Pair]:
+def pair_with(*statements: str, settings: tuple[str, ...] = (), same_version: bool = False) -> Iterator[Pair]:
     """Provide an empty new server, and an old one with the database ``shop``, in which its owner has run these."""
-    binaries()
-    oldest = min(Path("/usr/lib/postgresql").glob("*/bin/initdb")).parent
+    newest = binaries()
+    oldest = newest if same_version else min(Path("/usr/lib/postgresql").glob("*/bin/initdb")).parent
     with local_postgres(*SETTINGS, *settings, programs=oldest) as old, local_postgres(*SETTINGS, *settings) as new:
         for server in (old, new):
             server.sql(f"CREATE ROLE {ROLE} SUPERUSER LOGIN")

@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
 from ansible_collections.pgha.cluster.tests.support.local.backups import back_up, recover_data, settings_of
-from ansible_collections.pgha.cluster.tests.support.local.legacy import SETTINGS, legacy_on, sql_of
+from ansible_collections.pgha.cluster.tests.support.local.legacy import legacy_on, settings, sql_of
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 REFERRED_TO = """
@@ -116,8 +116,8 @@ class Site:
 
 @pytest.fixture(scope="module")
 def site():
-    with pytest.MonkeyPatch.context() as patch, local_postgres(*SETTINGS) as server:
-        config = settings_of(server, patch, *SETTINGS)
+    with pytest.MonkeyPatch.context() as patch, local_postgres(*settings()) as server:
+        config = settings_of(server, patch, *settings())
         with legacy_on(server):
             as_owner(back_up, config)
             yield Site(server, config)

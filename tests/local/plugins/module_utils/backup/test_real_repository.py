@@ -20,6 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
     verify,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.recover_data import Request
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
@@ -27,7 +28,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet
+from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet, recover_data
 from ansible_collections.pgha.cluster.tests.support.local.postgres import OWNER
 from ansible_collections.pgha.cluster.tests.support.local.publisher import REPORTED, STATE, publisher_of
 
@@ -117,6 +118,40 @@ def test_a_bad_page_is_reported_with_its_node_and_the_last_clean_backup_stays(mo
         with pytest.raises(PghaError):
             as_owner(back_up, config)
         assert "pgbackrest backup failed" in state(config)[Code.BACKUP_FAILED]
+
+
+def test_a_backup_with_a_bad_page_is_restored_and_expires(monkeypatch):
+    with archiving(monkeypatch) as (primary, config):
+        path = primary.directory / "pgbackrest.conf"
+        path.write_text(path.read_text().replace("retention-full=1", "retention-full=2"))
+        primary.sql("CREATE DATABASE shop")
+        primary.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) n", "CREATE INDEX i ON t (n)", database="shop")
+        file = primary.sql("SELECT pg_relation_filepath('i')", database="shop")
+        as_owner(back_up, config)
+        busy.damage_page(primary, file)
+        as_owner(back_up, config)
+        damaged = labels()[-1]
+
+        said = as_owner(recover_data, config, Request(Target(), "shop"), "rescued")
+        assert f"{damaged} has pages with BAD CHECKSUMS, in {file}." in said
+        assert primary.sql("SELECT count(*) FROM t", database="rescued") == "1000"
+
+        primary.sql("DROP DATABASE shop")
+        as_owner(back_up, config)
+        assert labels()[0] == damaged
+        assert not state(config)
+
+
+def test_an_unknown_option_is_only_a_warning(monkeypatch):
+    with archiving(monkeypatch) as (primary, config):
+        with (primary.directory / "pgbackrest.conf").open("a") as options:
+            options.write("of-another-version=y\nand-one-more=y\n")
+        _lines, warnings = as_owner(back_up, config)
+        assert "configuration file contains invalid option 'of-another-version'" in warnings
+        (line,) = as_owner(verify.verify, config, PgBackRest("main"), quiet)
+        assert "checked" in line
+        assert as_owner(PgBackRest("main").must, "repo-ls").split() == ["archive", "backup"]
+        assert as_owner(PgBackRest("main").must, "repo-get", "backup/main/backup.info").startswith("[backrest]")
 
 
 def test_nothing_in_a_database_fails_its_verification(monkeypatch):

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.clients import legacy
-from ansible_collections.pgha.cluster.tests.support.local.legacy import SETTINGS, legacy_on, sql_of
+from ansible_collections.pgha.cluster.tests.support.local.legacy import legacy_on, settings, sql_of
 from ansible_collections.pgha.cluster.tests.support.local.moves import pair_with, refusal
 from ansible_collections.pgha.cluster.tests.support.operations import moves
 
@@ -13,8 +13,9 @@ ACCEPT = ("replica_identity_full", "left_behind")
 
 
 @pytest.mark.slow
+@pytest.mark.pg_cron
 def test_there_and_back():
-    with pair_with(settings=SETTINGS) as pair, legacy_on(pair.old) as office:
+    with pair_with(settings=settings()) as pair, legacy_on(pair.old) as office:
         old, new = sql_of(pair.old), sql_of(pair.new)
         pair.old.sql("DROP DATABASE shop")
         before = legacy.answers(old)
@@ -36,6 +37,7 @@ def test_there_and_back():
         assert legacy.answers(new) == changed and new(legacy.JOBS)
 
 
+@pytest.mark.pg_cron
 def test_the_jobs_of_a_scheduler_in_the_database_postgres_are_named():
     with pair_with(settings=("shared_preload_libraries = pg_cron",)) as pair:
         pair.old.sql("CREATE EXTENSION pg_cron", "SELECT cron.schedule('nightly', '0 3 31 2 *', 'SELECT')")

@@ -39,7 +39,11 @@ CHECKPOINT;
 
 @pytest.mark.slow_variants
 @pytest.mark.parametrize(
-    ("language", "harmless"), [("en", "LOG:  checkpoint complete: wrote"), ("de", "LOG:  Checkpoint komplett: ")]
+    ("language", "harmless"),
+    [
+        ("en", "LOG:  checkpoint complete: wrote"),
+        pytest.param("de", "LOG:  Checkpoint komplett: ", marks=pytest.mark.translations),
+    ],
 )
 def test_no_format_or_language_has_a_value_and_the_rest_stays(monkeypatch, language, harmless):
     if language != "en" and not list(CATALOGS.glob(f"{language}/LC_MESSAGES/postgres-*.mo")):

@@ -164,6 +164,7 @@ def test_a_source_that_sorts_differently_is_refused_whatever_version_it_records(
 
 
 @pytest.mark.slow
+@pytest.mark.icu
 def test_databases_that_the_role_cannot_read_and_icu(sites):
     a, b = sites
     a.server.sql(
@@ -231,6 +232,7 @@ def test_each_kind_of_index(tmp_path):
             assert seen == dict.fromkeys(SCANNED, ordered)
 
 
+@pytest.mark.icu
 def test_a_collation_inside_a_range_or_a_row_is_in_use():
     columns = ("spans", "spans_multirange", "pairs", "nested[]")
     with local_postgres() as server:

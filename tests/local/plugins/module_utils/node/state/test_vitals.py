@@ -87,6 +87,7 @@ def test_a_port_that_fails_after_an_interrupted_deploy_needs_that_deploy(unfinis
         ({"at": 9990, "running": True}, []),
         ({"at": 5000, "running": True}, [Code.BACKUP_FAILED, Code.BACKUP_OVERDUE]),
         ({"at": 5000, "error": "no lock"}, [Code.BACKUP_FAILED, Code.BACKUP_OVERDUE]),
+        ({"at": 1000.4, "error": "expire failed"}, [Code.BACKUP_FAILED, Code.BACKUP_OVERDUE]),
         ({"at": 500, "error": "before the latest backup"}, [Code.BACKUP_OVERDUE]),
     ],
 )

@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a rolling restart does with ``pgha_users`` and ``pgha_databases``, on a real PostgreSQL."""
 
+import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_call
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
+@pytest.mark.pg_cron
 def test_it_creates_the_extension_with_its_privileges_and_applies_no_other_edit():
     on_cron = {"database": "shop", "type": "schema", "schema": "cron", "privileges": "USAGE"}
     users = [{"name": "app", "password": "new", "attributes": "superuser", "privileges": [on_cron]}, "newcomer"]

@@ -146,6 +146,7 @@ def test_an_unknown_keyword_is_refused(server):
     assert "cannot have SELECT on a database" in apply(server, [{"name": "app", "privileges": [grant]}])["msg"]
 
 
+@pytest.mark.pg_cron
 def test_an_extension_waits_for_the_restart_that_loads_its_library(server):
     shop = {"name": "shop", "extensions": ["pg_cron", "earthdistance", "citext"]}
     libraries = "ALTER SYSTEM SET shared_preload_libraries = pg_stat_statements, '$libdir/pg_cron', cube"

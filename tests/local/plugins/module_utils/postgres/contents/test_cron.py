@@ -11,6 +11,7 @@ PRELOADED = {"shared_preload_libraries": ["pg_stat_statements", "$libdir/pg_cron
 RESULT = "SELECT status, return_message FROM cron.job_run_details WHERE status IN ('succeeded', 'failed')"
 
 
+@pytest.mark.pg_cron
 def test_a_job_runs_as_its_role_without_a_login():
     with local_postgres(render_settings(canonical("postgresql_settings", PRELOADED))) as server:
         (server.data / "pg_hba.conf").write_text("local all postgres peer\n")
