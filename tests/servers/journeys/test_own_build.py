@@ -63,7 +63,7 @@ def test_adoption(cluster, application):
     for server in cluster.servers():
         assert server.ssh(SERVER_PACKAGES).stdout == ""
         assert cluster.must_sql(server, "SELECT count(*) FROM precious; SHOW timezone") == "1000\nAsia/Shanghai"
-        assert server.must(f"cd {DATA} && ls *.conf").split() == ["postgresql.auto.conf", "postgresql.conf"]
+        assert server.ssh(f"ls {DATA}/pg_*.conf {DATA}/tuning.conf").stdout == ""
         assert server.must("cd / && runuser -u postgres -- psql -AtXc 'SHOW port'") == "1921"
     if cluster.stack.name != "patroni":
         assert cluster.must_sql(first, "SHOW temp_buffers") == "9MB"

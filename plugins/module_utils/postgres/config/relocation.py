@@ -13,11 +13,10 @@ import itertools
 import json
 import os
 import re
-import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
-from ...common.files import edit, write_atomically
+from ...common.files import write_atomically
 from ...common.system.users import OWNER
 from .. import pgdata
 from ..instance import Instance
@@ -40,7 +39,7 @@ _PLACES = ("data_directory", "config_file", "hba_file", "ident_file", "external_
 
 
 def _read(path: Path) -> str:
-    return path.read_text(encoding="utf-8", errors="surrogateescape")
+    return path.read_bytes().decode(errors="surrogateescape")
 
 
 def _has_own(instance: Instance) -> bool:
@@ -165,12 +164,12 @@ def remove_originals(instance: Instance) -> None:
 
 def give_back(instance: Instance) -> None:
     """Copy the configuration into the data directory of a stopped server. Runs as the owner."""
-    data, config = instance.data, instance.config
-    shutil.copytree(config, data, dirs_exist_ok=True, ignore=shutil.ignore_patterns(".*", "start.conf"))
-    for path in config.rglob("*.conf"):
-        if (copy := data / path.relative_to(config)).is_file():
-            edit(copy, lambda text: in_data_directory(instance, text))
-    os.sync()
+    for path in sorted(instance.config.rglob("[!.]*")):
+        copy = instance.data / path.relative_to(instance.config)
+        if path.is_dir():
+            copy.mkdir(mode=0o700, exist_ok=True)
+        elif path.name != "start.conf":
+            write_atomically(copy, in_data_directory(instance, _read(path)), 0o600)
 
 
 def in_data_directory(instance: Instance, text: str) -> str:

@@ -1,0 +1,12 @@
+---
+minor_changes:
+  - With ``postgresql_prefix``, the cluster runs your own build of PostgreSQL, and no server or client package is installed. Backups, minor updates and
+    the major upgrade work as with the packages.
+  - The deploy adopts a server that was started with ``pg_ctl`` and has its configuration in the data directory. It moves that configuration to
+    ``/etc/postgresql``. For an own build, ``remove_cluster.yml`` moves it back.
+security_fixes:
+  - The deploy made the parent of the data directory readable for all users, even if that was the home directory of ``postgres``. A directory that
+    belongs to ``postgres`` now keeps its mode. If your data directory is in a private directory, check its mode with ``ls -ld``.
+bugfixes:
+  - On ``keepalived`` and ``vote``, and after ``remove_cluster.yml``, systemd ignored ``postgresql_config_directory`` and ``postgresql_bin_directory``
+    when it started PostgreSQL.
