@@ -52,3 +52,12 @@ def test_a_log_stays_the_file_that_the_server_writes_to(tmp_path):
         change_of(spec, "touched", None).apply()
         log.write("later")
     assert (spec.path.read_text(), change_of(spec, "touched", None)) == ("later", None)
+
+
+def test_an_owned_directory_keeps_its_mode(tmp_path):
+    home, new = (FileSpec(tmp_path / name, *OWNER, 0o755, None) for name in ("home", "new"))
+    home.path.mkdir(mode=0o700)
+    assert change_of(home, "owned", None) is None
+    change_of(new, "owned", None).apply()
+    assert new.matches()
+    assert change_of(FileSpec(home.path, "another", "another", 0o755, None), "owned", None)
