@@ -141,11 +141,11 @@ def copy_out(instance: Instance) -> None:
     main += "" if Path("conf.d") in files else "include_dir = 'conf.d'\n"
     originals = [*files, *(_relative(path, data) for path in named.values() if path.is_file())]
     write_atomically(config / JOURNAL, json.dumps([str(name) for name in originals if name]), 0o600)
-    for name, text in (*files.items(), (Path(MAIN), main)):
-        (config / name if text is None else (config / name).parent).mkdir(mode=0o755, parents=True, exist_ok=True)
+    for file, text in (*files.items(), (Path(MAIN), main)):
+        (config / file if text is None else (config / file).parent).mkdir(mode=0o755, parents=True, exist_ok=True)
         if text is not None:
             # A password in it stays as private as it was in the data directory.
-            write_atomically(config / name, text, 0o600)
+            write_atomically(config / file, text, 0o600)
 
 
 def remove_originals(instance: Instance) -> None:
