@@ -14,7 +14,7 @@ import re
 import signal
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 
 from ansible_collections.pgha.cluster.tests.bench import recovery, results
 from ansible_collections.pgha.cluster.tests.bench.busy import FASTEST, FAULTS
@@ -29,20 +29,11 @@ from ansible_collections.pgha.cluster.tests.support.servers.cluster import Clust
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
-from ansible_collections.pgha.cluster.tests.support.servers.stacks import Patroni
 
 Fault = Callable[[Cluster], contextlib.AbstractContextManager[None]]
 ROWS = {"three": ("`vote`, three nodes", {}), "patroni": ("Patroni 4, fastest", {**FASTEST, "pgha_stack": "patroni"})}
 PATRONICTL = "patronictl -c /etc/patroni/config.yml"
 STANDBY_FAULT_SECONDS, THROUGHPUT_SECONDS = 8, 10
-
-
-class WithQuorum(Patroni):
-    """The collection's status does not know Patroni's quorum mode, so PostgreSQL alone tells whether it is healthy."""
-
-    def unsettled(self, servers: Sequence[Server], primary: Server) -> str:
-        """Nothing further."""
-        return ""
 
 
 def _of_a_standby(fault: Callable[[Server], contextlib.AbstractContextManager[None]]) -> Fault:
@@ -72,10 +63,9 @@ def _switch_patroni(cluster: Cluster) -> contextlib.AbstractContextManager[None]
     )
 
 
-def _use_quorum_commit(cluster: Cluster) -> None:
+def _use_strict_mode(cluster: Cluster) -> None:
     primary = cluster.primary()
-    primary.must(f"{PATRONICTL} edit-config --force --set synchronous_mode=quorum --set synchronous_mode_strict=true")
-    cluster.stack = WithQuorum()
+    primary.must(f"{PATRONICTL} edit-config --force --set synchronous_mode_strict=true")
     wait_until(lambda: sum(line.endswith("quorum") for line in cluster.standbys(primary)) == 2, 60, "quorum commit")
 
 
@@ -92,7 +82,7 @@ def measure(name: str, runs: int) -> Iterator[Figure]:
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         must_deploy_and_start(application)
         if not ours:
-            _use_quorum_commit(cluster)
+            _use_strict_mode(cluster)
         application.stop()
         for _run in range(runs):
             yield Figure(label, "Commits per second", round(_commits_per_second(application)), "throughput")

@@ -391,6 +391,9 @@ _CLUSTER = {
             "failsafe_mode": Key(
                 "bool", "Without ZooKeeper, a primary continues if it reaches all members.", default=True
             ),
+            "quorum": Key(
+                "bool", "With Patroni 4 and three or more nodes, any standby may confirm a commit.", default=True
+            ),
             "port": Key("int", "The port of Patroni's REST API.", default=8009),
             "zookeeper": Key("list", "The three hosts of the ensemble. By default the witness and the first nodes."),
         },

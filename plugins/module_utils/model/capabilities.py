@@ -61,7 +61,6 @@ CAPABILITIES = {
         lease=True,
         scalable=True,
         always_starts_as_standby=True,
-        failover_slots=False,
         major_upgrade=False,
     ),
 }

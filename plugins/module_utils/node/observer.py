@@ -211,7 +211,9 @@ class Observer:
             self._remedies.extend(self._subscriber.protect(None if self._idle else ask, self._seen))
         with self._logged("replication slots"):
             if ask and self._config.failover_slots:
-                slots.maintain_failover_slots(ask, self._seen, self._view.members, self._state_directory)
+                slots.maintain_failover_slots(
+                    ask, self._seen, self._view.members, self._state_directory, patroni=self._config.patroni
+                )
             if ask and self._config.patroni:
                 slots.release_promotion_slots(ask, self._seen, self._view.members)
         self.ailments.note_poll(probe.row if probe else None)

@@ -52,7 +52,13 @@ WHERE slot_name = ANY ('{{{names}}}') AND NOT active
 
 
 def awaited(
-    synchronous_names: str, streaming: Collection[str], nodes: Collection[str], current: str, existing: Collection[str]
+    synchronous_names: str,
+    streaming: Collection[str],
+    nodes: Collection[str],
+    current: str,
+    existing: Collection[str],
+    *,
+    slot: Callable[[str], str],
 ) -> list[str] | None:
     """Return the slots that a change must reach before a logical client gets it; None to keep the current ones.
 
@@ -63,21 +69,27 @@ def awaited(
     listed = re.findall(r"[\w.-]+", synchronous_names.lower())
     named = {node for node in nodes if node.lower() in listed}
     if named <= set(streaming):
-        return sorted(map(slot_name, streaming))
+        return sorted(map(slot, streaming))
     present = set(re.findall(r"\w+", current))
-    missing = {slot_name(node) for node in (*named, *streaming)}.intersection(existing) - present
+    missing = {slot(node) for node in (*named, *streaming)}.intersection(existing) - present
     return sorted(present | missing) if missing and len(nodes) > 2 else None
 
 
 def maintain_failover_slots(
-    ask: Callable[[str], list[Any]], service: ServiceView, nodes: Collection[str], directory: Path
+    ask: Callable[[str], list[Any]],
+    service: ServiceView,
+    nodes: Collection[str],
+    directory: Path,
+    *,
+    patroni: bool = False,
 ) -> None:
     """Set ``synchronized_standby_slots``; on a former primary, drop the slots that block their own synchronisation."""
     if service.state not in (PRIMARY, STANDBY) or not nodes:
         return
     names, current, existing = ask(SETTINGS)[0]
     streaming = [one["name"] for one in service.replicas if one["state"] == "streaming"]
-    slots = awaited(names, streaming, nodes, current, existing) if service.state == PRIMARY else []
+    slot = slot_of if patroni else slot_name
+    slots = awaited(names, streaming, nodes, current, existing, slot=slot) if service.state == PRIMARY else []
     if service.streaming:
         ask(DROP_STALE)
     if slots is None:

@@ -39,6 +39,7 @@ class Gateway:
     :ivar znode: where Patroni keeps the cluster in ZooKeeper or etcd.
     :ivar etcd: the address of each member of etcd, if that replaces ZooKeeper.
     :ivar tls: the directory of ``ca.crt``, ``node.crt`` and ``node.key``.
+    :ivar quorum: the quorum mode is used if every member has it.
     """
 
     name: str
@@ -51,6 +52,7 @@ class Gateway:
     znode: str
     etcd: Mapping[str, str] = field(default_factory=dict)
     etcd_port: int = 0
+    quorum: bool = False
 
     @classmethod
     def load(cls, path: Path = CONFIG) -> Gateway:

@@ -14,6 +14,7 @@ from ..common.errors import PghaError
 from ..model.manager import Admission, Commits, Member, Membership
 from ..model.report import ManagerReport
 from .gateway import VERIFIED, Gateway
+from .settings import has_quorum_mode
 from .store import LEADER, SYNCHRONOUS, Store
 
 Facts = Mapping[str, Any]
@@ -27,6 +28,11 @@ def roles_of(cluster: Facts) -> dict[str, str]:
 def leader_of(cluster: Facts) -> str:
     """Return the member that holds the leader lease; empty if there is none."""
     return next((name for name, role in roles_of(cluster).items() if role == LEADER), "")
+
+
+def without_quorum_mode(cluster: Facts) -> list[str]:
+    """Return the members whose Patroni is too old for it."""
+    return [member["name"] for member in cluster.get("members") or () if not has_quorum_mode(member["version"])]
 
 
 def streaming_from(leader: Facts) -> set[str]:
@@ -55,6 +61,19 @@ def _member(name: str, role: str, *, streams: bool) -> Member:
     )
 
 
+def _as_voters(members: Mapping[str, Member], cluster: Facts, streaming: Collection[str]) -> dict[str, Member]:
+    """Return the standbys of a quorum, in which none is known to have every commit. A lost one is still a voter."""
+    sync, leader = cluster.get("sync", {}), leader_of(cluster)
+    if not sync.get("quorum"):
+        return {}
+    # A new leader has not yet replaced its name with that of its predecessor.
+    voters = {*sync["standbys"], sync["leader"] if leader else ""}.intersection(members) - {leader}
+    too_few = len(voters.intersection(streaming)) <= sync["quorum"]
+    return {
+        name: replace(members[name], commits=Commits.QUORUM, vetoed=too_few or name not in streaming) for name in voters
+    }
+
+
 def _stored(name: str, *, verified: bool) -> Member:
     return Member(name, has_record=True, admission=Admission.VERIFIED if verified else Admission.NONE)
 
@@ -74,6 +93,7 @@ def report_of(
     if not roles:
         members[gateway.name] = Member(gateway.name, Membership.ONLINE, connected=True)
     members |= {name: _member(name, role, streams=name in streaming) for name, role in roles.items()}
+    members |= _as_voters(members, cluster, streaming)
     return ManagerReport(
         members[gateway.name] if gateway.name in roles else _stored(gateway.name, verified=verified),
         running=bool(own),
@@ -85,12 +105,16 @@ def report_of(
 
 @dataclass(frozen=True)
 class Observed:
-    """A node's report, with Patroni's dynamic configuration, and whether each server of its store is in a quorum."""
+    """A node's report, with Patroni's dynamic configuration, and whether each server of its store is in a quorum.
+
+    :ivar outdated: the members that do not have the quorum mode.
+    """
 
     report: ManagerReport
     configuration: Facts = field(default_factory=dict)
     zookeeper: Mapping[str, bool] = field(default_factory=dict)
     etcd: Mapping[str, bool] = field(default_factory=dict)
+    outdated: tuple[str, ...] = ()
 
 
 def look(name: str) -> Observed:
@@ -111,6 +135,6 @@ def look(name: str) -> Observed:
         holder = leader_of(cluster)
         leader = own if holder == name else gateway.get("/patroni", holder) if holder else {}
         report = report_of(gateway, own, cluster, streaming_from(leader), verified=VERIFIED.exists())
-        return Observed(
-            report, cluster.get("configuration", {}), dict(zip(gateway.zookeeper, serving, strict=True)), etcd.result()
-        )
+        zookeeper = dict(zip(gateway.zookeeper, serving, strict=True))
+        outdated = tuple(without_quorum_mode(cluster))
+        return Observed(report, cluster.get("configuration", {}), zookeeper, etcd.result(), outdated)

@@ -39,6 +39,8 @@ CLUSTER_WIDE = {
     "wal_level": "replica",
 }
 """The PostgreSQL settings that Patroni takes only from its dynamic configuration, with their defaults."""
+QUORUM = "quorum"
+"""The ``synchronous_mode`` in which any one of the standbys confirms a commit."""
 
 
 def timing(chosen: Mapping[str, Any], tolerance: float) -> dict[str, int]:
@@ -56,6 +58,17 @@ def timing(chosen: Mapping[str, Any], tolerance: float) -> dict[str, int]:
 def replication(mode: Mode) -> dict[str, bool]:
     """Return the keys that make up a replication mode."""
     return {"synchronous_mode": mode is not Mode.ASYNC, "synchronous_mode_strict": mode is Mode.STRICT}
+
+
+def in_quorum_mode(configuration: Mapping[str, Any]) -> bool:
+    """Return whether a dynamic configuration selects it."""
+    return str(configuration.get("synchronous_mode")).lower() == QUORUM
+
+
+def has_quorum_mode(version: str) -> bool:
+    """Return whether a version of Patroni is known to have it."""
+    major = version.partition(".")[0]
+    return major.isdecimal() and int(major) >= 4
 
 
 def dynamic(
@@ -100,7 +113,8 @@ def merged(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> dict[str, A
             result[key] = merged(old if isinstance(old, Mapping) else {}, value)
         elif isinstance(value, list) and isinstance(old, list):
             result[key] = old + [one for one in value if one not in old]
-        else:
+        # The quorum mode is one way to be synchronous, which quorum.choose turns on and off.
+        elif not (key == "synchronous_mode" and value and in_quorum_mode(current)):
             result[key] = value
     return result
 

@@ -31,12 +31,18 @@ CONNECT_SECONDS = 8.0
 
 
 def cluster_of(leader: str, members: Mapping[str, Any], sync: Mapping[str, Any], config: Any) -> dict[str, Any]:
-    """Return the ``members`` with their ``name``, ``role`` and ``state``, and the dynamic ``configuration``."""
-    roles = dict.fromkeys((sync.get("sync_standby") or "").split(","), SYNCHRONOUS) | {leader: LEADER}
+    """Return the ``members``, the dynamic ``configuration``, and in ``sync`` the record of who has the commits.
+
+    That names the ``leader`` that wrote it and its ``standbys``. Any ``quorum`` + 1 of them have every commit together.
+    """
+    standbys = [name for name in (sync.get("sync_standby") or "").split(",") if name]
+    roles = dict.fromkeys(standbys, SYNCHRONOUS) | {leader: LEADER}
     listed = [
-        {"name": name, "role": roles.get(name, REPLICA), "state": one.get("state")} for name, one in members.items()
+        {"name": name, "role": roles.get(name, REPLICA), "state": one.get("state"), "version": one.get("version", "")}
+        for name, one in members.items()
     ]
-    return {"members": listed, "configuration": config}
+    record = {"leader": sync.get("leader") or "", "standbys": standbys, "quorum": sync.get("quorum") or 0}
+    return {"members": listed, "configuration": config, "sync": record}
 
 
 class _ZooKeeper:

@@ -13,6 +13,7 @@ from ..common.errors import PghaError
 from ..common.wait import poll_until
 from .gateway import Gateway
 from .report import leader_of, roles_of, streaming_from
+from .settings import in_quorum_mode
 from .store import SYNCHRONOUS, Store
 
 POLL_SECONDS = 0.3
@@ -36,6 +37,8 @@ def missing(gateway: Gateway, cluster: Mapping[str, Any], until: str, standby: s
         why = f"{leader} is the primary"
     elif until == "standby" and standby not in streaming_from(status):
         why = f"{standby} does not stream from {leader}"
+    elif until == "standby" and in_quorum_mode(cluster["configuration"]):
+        why = "" if roles_of(cluster).get(standby) == SYNCHRONOUS else f"{standby} is not in the quorum"
     elif until == "standby" and SYNCHRONOUS not in roles_of(cluster).values():
         why = "no standby is synchronous" if cluster["configuration"].get("synchronous_mode") else ""
     return why, leader

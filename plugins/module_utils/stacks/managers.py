@@ -25,7 +25,8 @@ def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster 
     if kind == "patroni":
         found = patroni.look(name)
         store = {"zookeeper": found.zookeeper, **({"etcd": {"members": found.etcd}} if found.etcd else {})}
-        return {"report": found.report.as_data(), "configuration": found.configuration, **store}, None, None
+        dynamic = {"configuration": found.configuration, "outdated": list(found.outdated)}
+        return {"report": found.report.as_data(), **dynamic, **store}, None, None
     observed = pacemaker.read_state(runner)
     return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
 

@@ -15,7 +15,7 @@ from ..model.findings import Finding
 from ..model.manager import Votes
 from ..model.replication import Slot
 from ..model.service import Role
-from ..patroni.settings import differences, slot_of
+from ..patroni.settings import differences, in_quorum_mode, slot_of
 from .base import Stack
 from .inventory_rules.patroni import PatroniRules
 from .manager_report import ensemble_of
@@ -66,3 +66,7 @@ class PatroniStack(Stack):
         for text in differences(report["configuration"], cluster.config.mode) if report.get("configuration") else ():
             undo = f"{cluster.config.play('reload')} undoes the drift"
             yield Finding(Code.CONFIGURATION_DRIFT, f"drift: in Patroni's dynamic configuration, {text}", undo)
+        if in_quorum_mode(report.get("configuration") or {}) and (names := " and ".join(report.get("outdated", ()))):
+            message = f"drift: synchronous_mode is quorum, which the Patroni of {names} takes for off"
+            thorough = f"{cluster.config.play('deploy')} -e pgha_thorough=true"
+            yield Finding(Code.CONFIGURATION_DRIFT, message, f"{thorough} undoes the drift")

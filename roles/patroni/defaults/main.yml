@@ -8,6 +8,7 @@ patroni_zookeeper_port: 2281
 patroni_postgresql: {}
 patroni_promotion_slots: []
 patroni_bootstrap: {}
+patroni_quorum: false
 patroni_tls_ca_certificate: ""
 patroni_tls_ca_key: ""
 patroni_tls_renew: false

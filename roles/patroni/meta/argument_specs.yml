@@ -49,6 +49,11 @@ argument_specs:
         type: dict
         default: {}
         description: The dynamic configuration of a cluster that ZooKeeper does not know yet.
+      patroni_quorum:
+        type: bool
+        default: false
+        version_added: 0.5.0
+        description: The playbooks turn on Patroni's quorum mode, once every member has shown that it has that mode.
       patroni_tls_ca_certificate:
         type: str
         default: ""

@@ -3,7 +3,7 @@
 # S4: pg_rewind would delete the moved-aside copy of a tablespace.
 - name: Install the programs that Patroni runs
   pgha.cluster.place:
-    programs: "{{ {__patroni_rewind: 'postgres.rebuild.tablespace_isolation'} }}"
+    programs: "{{ {__patroni_rewind: 'postgres.rebuild.tablespace_isolation', __patroni_may_promote: 'patroni.quorum'} }}"
     files: "{{ lookup('ansible.builtin.template', 'programs.yml.j2') | from_yaml }}"
 
 - name: Write the configuration and the certificate of Patroni

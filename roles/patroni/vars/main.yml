@@ -8,6 +8,7 @@ __patroni_state: /var/lib/pgha/patroni
 __patroni_bin: "{{ __patroni_tls }}/bin"
 __patroni_programs: [initdb, pg_basebackup, pg_controldata, pg_ctl, pg_isready, pg_rewind, pg_waldump, postgres]
 __patroni_rewind: /usr/local/sbin/pgha-rewind
+__patroni_may_promote: /usr/local/sbin/pgha-may-promote
 __patroni_verified: "{{ __patroni_state }}/verified"
 __patroni_drop_in: /etc/systemd/system/patroni.service.d/pgha.conf
 # The same on all members, because the ACL of an existing znode would not list a new one.
@@ -24,6 +25,7 @@ __patroni_client:
   zookeeper_port: "{{ patroni_zookeeper_port | int }}"
   etcd: "{{ patroni_etcd }}"
   etcd_port: "{{ patroni_etcd_port | int }}"
+  quorum: "{{ patroni_quorum | bool }}"
   tls: "{{ __patroni_tls }}"
   data_directory: "{{ patroni_postgresql.data_directory }}"
   znode: "/pgha/{{ patroni_scope }}"

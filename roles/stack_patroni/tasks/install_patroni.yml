@@ -13,6 +13,8 @@
     patroni_zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
     # Strict mode follows in `start`: it would block the creation of the roles that the first standby needs.
     patroni_bootstrap: "{{ __stack_patroni_settings | combine({'synchronous_mode_strict': false}) }}"
+    # With one standby it gains nothing, and a new primary would first wait for its predecessor.
+    patroni_quorum: "{{ pgha_config.patroni.quorum | default(true) and pgha_topology.database | length > 2 }}"
     patroni_promotion_slots: "{{ pgha_topology.slots | dict2items | rejectattr('key', 'eq', inventory_hostname) | map(attribute='value') }}"
     patroni_postgresql:
       address: "{{ pgha_topology.peers[inventory_hostname] }}"

@@ -26,3 +26,7 @@
         call: patroni.gateway.configure
         with:
           settings: "{{ __stack_patroni_settings }}"
+
+    - name: Use the quorum mode where it applies
+      pgha.cluster._node:
+        call: patroni.quorum.choose

@@ -4,6 +4,7 @@
 """One fault under client load: measures the outage, and checks the safety guarantees after the recovery."""
 
 import contextlib
+import itertools
 import json
 import math
 import re
@@ -106,7 +107,9 @@ class FaultRun:
 
     def must_not_have_paused(self) -> None:
         """Fail if a commit was not acknowledged, or clients have waited for one as long as for a lost standby."""
-        failed = [attempt for attempt in self.traffic.ledger() if attempt.outcome is not Outcome.ACKNOWLEDGED]
+        # Without a VIP, the writer has first tried the nodes in turn.
+        since = itertools.dropwhile(lambda attempt: attempt.outcome is not Outcome.ACKNOWLEDGED, self.traffic.ledger())
+        failed = [attempt for attempt in since if attempt.outcome is not Outcome.ACKNOWLEDGED]
         assert not failed, failed[:3]
         outage = self.traffic.outages(self.fault_time)[0]
         assert outage < PAUSE_SECONDS, f"no commit for {outage:.1f} s"

@@ -243,6 +243,23 @@ def partitioned(server: Server, *others: Server, also: Sequence[str] = ()) -> It
 
 
 @contextlib.contextmanager
+def port_blocked(server: Server, port: int) -> Iterator[None]:
+    """Drop the packets that a node sends to a TCP port."""
+    with _dropping(server, ("output", f"tcp dport {port}")):
+        yield
+
+
+@contextlib.contextmanager
+def main_process_paused(server: Server, unit: str) -> Iterator[None]:
+    """Suspend the main process of a service, but not its children; afterwards it continues."""
+    server.must(f"systemctl kill --kill-whom=main --signal STOP {unit}")
+    try:
+        yield
+    finally:
+        server.must(f"systemctl kill --kill-whom=main --signal CONT {unit}")
+
+
+@contextlib.contextmanager
 def slowed(server: Server, rate: str) -> Iterator[None]:
     """Limit a node's incoming PostgreSQL traffic to a rate such as ``500 kbytes/second``, as on a slow link."""
     with _dropping(server, ("input", f"tcp sport 5432 limit rate over {rate}")):

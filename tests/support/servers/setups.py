@@ -67,6 +67,10 @@ REPOSITORY_HOST = "all: {vars: {pgha_backup: {repository: host, encrypt: true}}}
     "pgha_backup", "backup1", 31, "public", "management"
 )
 PATRONI_THIRD_NODE = _host("pgha_database", "db3", 13, *NETWORKS)
+_PATRONI_THREE = """
+all: {vars: {pgha_etcd: true}}
+pgha_database: {hosts: {db3: {ansible_host: {prefix}.0.13, pgha_addresses: {public: {prefix}.0.13}}}}
+"""
 _PATRONI_NETWORKS = (
     _host("pgha_database", "db1", 11, *NETWORKS),
     _host("pgha_database", "db2", 12, *NETWORKS),
@@ -325,6 +329,10 @@ _OTHERS = {
     "own_build": _own_build("vote"),
     "own_build_pacemaker": _own_build("pacemaker"),
     "own_build_patroni": _own_build("patroni"),
+    "patroni_quorum": Setup(
+        Example("patroni", release="trixie", additions=(_PATRONI_THREE,), variables={"pgha_memory": "1GB"}),
+        commit=releases.RELEASE_0_4_0,
+    ),
 }
 
 

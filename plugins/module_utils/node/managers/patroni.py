@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import output_of, run
-from ...patroni import waiting
+from ...patroni import quorum, waiting
 from ...patroni.gateway import VERIFIED, Gateway
 from ...patroni.report import is_paused, leader_of
 from ...patroni.store import CONNECT_SECONDS, Store
@@ -109,8 +109,10 @@ class PatroniManager(Manager):
         systemctl("enable", "--now", UNIT)
 
     def wait_until_admitted(self, standby: str) -> None:
-        """Wait until it streams, and some standby can take over."""
+        """Wait until it streams, and some standby can take over. Its version may change the synchronous mode."""
         self._wait_for("standby", standby)
+        if quorum.choose(check_mode=False)["changed"]:
+            self._wait_for("standby", standby)
 
     def wait_for_primary(self) -> str:
         """Wait until the leader accepts writes."""
@@ -129,10 +131,14 @@ class PatroniManager(Manager):
     def force_promote(self, report: Report, *, peer_is_off: bool = False) -> None:
         """patronictl exits with 0 after a refusal. With "status unknown" it has only stopped waiting."""
         argv = [*PATRONICTL, "failover", "--force", "--candidate", self._config.name]
-        answer = output_of(argv, "patronictl failover failed.", timeout=self.wait_seconds)
-        if any("failed, details:" in line and "status unknown" not in line for line in answer.splitlines()):
-            raise PghaError("Patroni did not promote this node.", said=answer, next_step="journalctl -u patroni")
-        self._wait_for("primary")
+        records.write(quorum.FORCED, "", 0o644)
+        try:
+            answer = output_of(argv, "patronictl failover failed.", timeout=self.wait_seconds)
+            if any("failed, details:" in line and "status unknown" not in line for line in answer.splitlines()):
+                raise PghaError("Patroni did not promote this node.", said=answer, next_step="journalctl -u patroni")
+            self._wait_for("primary")
+        finally:
+            records.remove(quorum.FORCED)
 
     def stop_standby(self, *, whole_node: bool) -> None:
         """Patroni hands the synchronous role to another standby, or ends it, before it stops PostgreSQL."""

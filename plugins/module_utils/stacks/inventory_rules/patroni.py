@@ -18,7 +18,7 @@ from ...patroni import settings
 from .base import InventoryRules
 
 WHERE = "pgha_patroni"
-KEYS = (*settings.RANGES, "failsafe_mode", "port", "zookeeper")
+KEYS = (*settings.RANGES, "failsafe_mode", "quorum", "port", "zookeeper")
 NO_FENCING = "is not used by the stack patroni, where a primary that loses its lease demotes itself; remove it"
 
 
@@ -45,8 +45,9 @@ def _values(chosen: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem
         value = chosen.get(key, valid[0])
         if not is_number_in(value, valid):
             yield Problem(f"{WHERE}.{key}", f"{value!r} is not a number from {valid[0]} to {valid[-1]}")
-    if not isinstance(chosen.get("failsafe_mode", True), bool):
-        yield Problem(f"{WHERE}.failsafe_mode", f"{chosen['failsafe_mode']!r} is neither true nor false")
+    for key in ("failsafe_mode", "quorum"):
+        if not isinstance(chosen.get(key, True), bool):
+            yield Problem(f"{WHERE}.{key}", f"{chosen[key]!r} is neither true nor false")
     port, health = chosen.get("port", settings.REST_PORT), inventory.values["health_port"]
     zookeeper = (settings.ZOOKEEPER_PORT, *settings.ENSEMBLE_PORTS)
     if port in (health, 5432, *zookeeper):

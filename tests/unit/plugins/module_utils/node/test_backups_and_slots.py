@@ -83,3 +83,9 @@ def test_logical_clients_wait_for_every_standby_that_could_take_over(tmp_path, n
         slots is not None
     )
     assert ("SELECT pg_reload_conf()" in asked) == (slots not in (None, "pgha_n2"))
+
+
+def test_with_patroni_logical_clients_wait_for_its_slots(tmp_path):
+    service = ServiceView("primary", replicas=[{"name": "DB-2", "state": "streaming"}])
+    maintain_failover_slots(lambda _sql: [('"DB-2"', "", ["db_2"])], service, ["db1", "DB-2"], tmp_path, patroni=True)
+    assert [one.read_text() for one in tmp_path.iterdir()] == ["synchronized_standby_slots = 'db_2'\n"]
