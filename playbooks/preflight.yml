@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Looks for every obstacle to a deploy, and reports them all at once: platform, Python, addresses, ports and firewalls, free VIPs,
-# clocks, disk space, permissions, locales, RemoveIPC, and the fence devices whose agents are installed. It changes nothing.
+# clocks, disk space, permissions, locales, an own build, and the fence devices whose agents are installed. It changes nothing.
 #
 #   ansible-playbook -i <inventory> playbooks/preflight.yml
 - name: Validate the inventory
@@ -62,6 +62,18 @@
         - name: Warn about untested versions
           ansible.builtin.import_tasks: tasks/check_versions.yml
           when: __pgha_probes.host is defined
+
+        - name: Note what a deploy would refuse of PostgreSQL
+          when: __pgha_probes.host is defined and __pgha_has_postgresql and not __pgha_problems
+          block:
+            - name: Check the programs and the configuration of PostgreSQL
+              ansible.builtin.import_role:
+                name: pgha.cluster.postgresql
+                tasks_from: inspect
+          rescue:
+            - name: Note the refusal
+              ansible.builtin.set_fact:
+                __pgha_problems: ["{{ ansible_failed_result.msg.split() | join(' ') }}"]
       rescue:
         - name: Note the error
           ansible.builtin.set_fact:

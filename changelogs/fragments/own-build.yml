@@ -8,5 +8,7 @@ security_fixes:
   - The deploy made the parent of the data directory readable for all users, even if that was the home directory of ``postgres``. A directory that
     belongs to ``postgres`` now keeps its mode. If your data directory is in a private directory, check its mode with ``ls -ld``.
 bugfixes:
+  - If ``postgres`` is not a system user, the deploy sets ``RemoveIPC=no`` for ``systemd-logind``. A logout of that user deleted PostgreSQL's shared
+    memory, and only the preflight said so.
   - On ``keepalived`` and ``vote``, and after ``remove_cluster.yml``, systemd ignored ``postgresql_config_directory`` and ``postgresql_bin_directory``
     when it started PostgreSQL.

@@ -22,8 +22,8 @@ TESTED = ("Debian 12", "Debian 13")
 CLOCK_SECONDS = 2.0
 MIN_FREE_BYTES = 2 * 2**30
 """The packages, or an empty database with its WAL at the default settings."""
-_OURS = re.compile(r"pgha-|corosync|pacemaker|patroni|postgresql@|prometheus-.*-exporter")
-"""The services that a deploy installs or takes over."""
+_OURS = re.compile(r"pgha-|corosync|pacemaker|patroni|postgres|postmaster|prometheus-.*-exporter")
+"""The services and programs that a deploy installs or takes over."""
 
 
 @dataclass(frozen=True)
@@ -54,7 +54,6 @@ class Probes:
     closed_parents: Mapping[str, str] = field(default_factory=dict)
     missing_locales: Sequence[str] = ()
     unknown_locales: Sequence[str] = ()
-    removes_ipc: bool = False
     fencing: Sequence[FenceAnswer] = ()
     drbd: Sequence[str] = ()
 
@@ -116,12 +115,6 @@ def _system(name: str, found: Probes, window: tuple[float, float]) -> Iterator[R
         )
     for locale in found.unknown_locales:
         yield unsafe("locale", f"{name} cannot generate the locale {locale}; see /usr/share/i18n/SUPPORTED.")
-    if found.removes_ipc:
-        yield unsafe(
-            "remove_ipc",
-            f"On {name}, postgres is not a system user, so a logout would delete the shared memory of PostgreSQL; set "
-            "RemoveIPC=no in /etc/systemd/logind.conf.",
-        )
 
 
 def _network(name: str, found: Probes, ports: Sequence[Port], reached: set[str]) -> Iterator[Reason]:

@@ -12,9 +12,10 @@ from pathlib import Path
 
 from ..common.calls import Result, acts, reads
 from ..common.errors import UNCHANGED, PghaError
-from ..common.files import FileSpec, sync
+from ..common.files import FileSpec, sync, write_atomically
 from ..common.runner import Runner, as_user, output_of, run
 from ..common.system.hardware import MEMORY_LIMITS, memory_bytes
+from ..common.system.host_probes import removes_ipc
 from ..common.system.users import as_owner
 from ..common.wait import wait_until
 from . import conninfo, own_build, pgdata
@@ -23,6 +24,8 @@ from .config.start_guard import PERMIT, PROGRAM, StartGuard
 from .instance import Instance
 
 STOP_SECONDS = 3600
+LOGIND_FILE = Path("/etc/systemd/logind.conf.d/zz-pgha.conf")
+"""The last file overrides the others."""
 
 
 @reads
@@ -42,6 +45,18 @@ def copy_configuration(*, instance: Instance, check_mode: bool) -> Result:
     if due and not check_mode:
         FileSpec(instance.config, instance.owner, instance.owner, 0o755, None).apply()
         as_owner(relocation.copy_out, instance)
+    return {"changed": due}
+
+
+@acts
+def keep_shared_memory(*, check_mode: bool) -> Result:
+    """Keep systemd-logind from deleting PostgreSQL's shared memory when the user postgres logs out."""
+    due = removes_ipc(run(["systemd-analyze", "cat-config", "systemd/logind.conf"], timeout=30).stdout)
+    if due and not check_mode:
+        FileSpec(LOGIND_FILE.parent, "root", "root", 0o755, None).apply()
+        write_atomically(LOGIND_FILE, "# Placed by pgha.cluster.\n[Login]\nRemoveIPC=no\n", 0o644)
+        # This fails if it does not run. It then reads the file when it starts.
+        run(["systemctl", "kill", "--kill-whom=main", "--signal=HUP", "systemd-logind.service"], timeout=30)
     return {"changed": due}
 
 

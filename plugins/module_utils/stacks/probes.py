@@ -51,7 +51,6 @@ def probe(
     :param database_locales: those that a deploy may generate.
     """
     started, systemd = time.time(), Path("/run/systemd/system").is_dir()
-    logind = run(["systemd-analyze", "cat-config", "systemd/logind.conf"], timeout=30).stdout if systemd else ""
     closed = {path: host_probes.closed_parent(path) for path in owned}
     with ThreadPoolExecutor(32) as pool:
         reached = pool.map(lambda port: host_probes.answers(port["address"], port["number"]), ports)
@@ -69,7 +68,6 @@ def probe(
             "closed_parents": {path: parent for path, parent in closed.items() if parent and parent not in owned},
             "missing_locales": missing(run, locales),
             "unknown_locales": unknown(missing(run, database_locales)),
-            "removes_ipc": host_probes.removes_ipc(logind),
             "fencing": list(fencing),
             "drbd": exposure.addresses() if host_probes.is_root() else [],
         }

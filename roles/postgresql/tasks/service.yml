@@ -8,6 +8,11 @@
       own: "{{ postgresql_version }}-{{ postgresql_cluster }}"
   when: postgresql_managed and __postgresql_deployed and __postgresql_common_packages is not subset(host_added | default([]))
 
+- name: Keep the shared memory when postgres logs out
+  pgha.cluster._node:
+    call: postgres.provision.keep_shared_memory
+  when: postgresql_managed
+
 # S2: an old primary that starts at boot would accept writes that no other node has.
 - name: Install pgha-start-permit, and keep PostgreSQL from starting at boot
   pgha.cluster.place:

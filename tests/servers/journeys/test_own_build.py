@@ -8,6 +8,7 @@ from ansible_collections.pgha.cluster.tests.support import builds
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 on = pytest.mark.on
 pytestmark = on("own_build", "own_build_pacemaker", "own_build_patroni")
@@ -52,6 +53,8 @@ def test_a_build_that_does_not_fit_is_refused_before_anything_changes(cluster):
     before = first.must(look)
     assert "set postgresql_version: 17" in cluster.playbooks.run("deploy", postgresql_version=18).errors
     assert "Set postgresql_port: 1921" in cluster.playbooks.run("deploy", postgresql_port=5432).errors
+    assert "set postgresql_version: 17" in cluster.playbooks.run("preflight", postgresql_version=18).output
+    cluster.playbooks.must("preflight")
     cluster.playbooks.must("deploy", "--check")
     assert first.must(look) == before
 
@@ -70,6 +73,13 @@ def test_adoption(cluster, application):
     assert as_operator(first, "psql -AtXc 'SELECT 1'").stdout == "1\n"
     assert first.must("stat -c %a /home/postgres") == "700"
     first.must("grep 'by hand' /etc/postgresql/17/main/pg_hba.conf.*~")
+
+
+def test_a_logout_of_postgres_leaves_the_shared_memory(cluster):
+    first = cluster.servers()[0]
+    assert "postgres" in first.console("su - postgres -c 'loginctl list-users'").stdout
+    wait_until(lambda: "postgres" not in first.must("loginctl list-users"), 60, "logind has ended the user's session")
+    assert first.must("ls /dev/shm/PostgreSQL.*")
 
 
 def test_power_cut(cluster, application):

@@ -46,7 +46,7 @@ def obstacles(facts=None, clock=0, other=None, exposed=(), **probes):
         ({"exposed": ["10.0.0.0/24"], "drbd": ["10.0.1.11", "fd00::1"]}, ["unencrypted_drbd"]),
         ({"fencing": [DEVICE]}, []),
         ({"fencing": [{**DEVICE, "power": "off"}]}, ["fencing"]),
-        ({"root": False, "removes_ipc": True, "blocked": [PORT]}, ["root", "remove_ipc", "firewall"]),
+        ({"root": False, "blocked": [PORT]}, ["root", "firewall"]),
     ],
 )
 def test_every_obstacle_is_reported(found, expected):
