@@ -7,6 +7,7 @@ minor_changes:
 security_fixes:
   - The deploy made the parent of the data directory readable for all users, even if that was the home directory of ``postgres``. A directory that
     belongs to ``postgres`` now keeps its mode. If your data directory is in a private directory, check its mode with ``ls -ld``.
+  - A node that was removed after a major upgrade kept a copy of its TLS key in ``/etc/pgha/postgresql-*.old``. Delete that directory on such a host.
 bugfixes:
   - If ``postgres`` is not a system user, the deploy sets ``RemoveIPC=no`` for ``systemd-logind``. A logout of that user deleted PostgreSQL's shared
     memory, and only the preflight said so.

@@ -255,7 +255,8 @@ class Removal:
             self._strip(self.root / duties.password_file.lstrip("/"), _without_our_block)
         if duties.node and not duties.stays_primary:
             # A major upgrade leaves the old version's directory behind.
-            directories = ["etc/postgresql/*/*", *filter(None, [glob.escape(duties.config.strip("/"))])]
+            directories = ["etc/postgresql/*/*", "etc/pgha/postgresql-*.old"]
+            directories += filter(None, [glob.escape(duties.config.strip("/"))])
             patterns += [EXPORTER_PASSWORD, *(f"{directory}/pgha-server.key*" for directory in directories)]
         corosync = self.root / "etc/corosync/corosync.conf"
         if duties.node and corosync.exists() and f"cluster_name: {self.cluster}\n" in corosync.read_text("utf-8"):

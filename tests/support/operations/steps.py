@@ -293,7 +293,9 @@ def must_hold_no_secret(server: Server) -> None:
     """Every file of ours that not all users may read is gone from a removed standby."""
     places = "/etc/pgha* /etc/pgbackrest /etc/corosync /etc/postgresql/*/*/pgha-*"
     # The image brings the keys of qnetd, which are not the cluster's.
-    left = server.ssh(f"find {places} -path /etc/corosync/qnetd -prune -o -type f ! -perm -o=r -print").stdout
+    # Of the configuration that a major upgrade has retired, only the files pgha-* are ours.
+    others = "-path /etc/corosync/qnetd -prune -o -path '/etc/pgha/postgresql-*.old/*' ! -name 'pgha-*'"
+    left = server.ssh(f"find {places} {others} -o -type f ! -perm -o=r -print").stdout
     assert not left, left
     assert "pgha_" not in server.ssh("cat /var/lib/postgresql/.pgpass").stdout
 
