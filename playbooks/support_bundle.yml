@@ -57,7 +57,9 @@
         hosts: >-
           {{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_support', 'packed'])
           | map('default', ''))) }}
-        texts:
+        texts: "{{ __pgha_texts | combine(__pgha_further_texts | default({})) }}"
+      vars:
+        __pgha_texts:
           status.json: "{{ pgha_status.report | to_nice_json }}"
           status.txt: "{{ pgha_status.lines | join('\n') }}"
       register: __pgha_bundle

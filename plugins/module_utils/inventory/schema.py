@@ -971,7 +971,7 @@ _RUN = {
         "The name of the cluster, as confirmation. Without it, the playbook asks.",
         spellings.keyword,
         default="",
-        playbooks=("drill", "end_move", "promote_cluster", "remove_cluster", "restore", "upgrade"),
+        playbooks=("drill", "end_move", "promote_cluster", "remove_cluster", "restore", "self_test", "upgrade"),
     ),
     "drill_faults": Variable(
         "list",
@@ -1017,7 +1017,7 @@ _RUN = {
         "The directory on the controller that receives the files.",
         spellings.text,
         default=".",
-        playbooks=("drill", "monitoring_config", "support_bundle"),
+        playbooks=("drill", "monitoring_config", "self_test", "support_bundle"),
     ),
     "status_query": Variable(
         "str",

@@ -16,13 +16,13 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("validate", "set_up", "set_up_backups")
-INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
+INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "self_test", "support_bundle", "switchover")
 COMPARE_NOTHING = (
     # They leave the cluster as it is.
     *("backup", "drbd_verify", "find_transactions", "monitoring_config", "preflight", "recover_data"),
     *("recover_secrets", "status", "support_bundle", "verify_backup", "verify_data"),
     # The operator asks for the harm, or it is already there.
-    *("drbd_resolve_split_brain", "drill", "fence_check", "maintenance", "remove_cluster"),
+    *("drbd_resolve_split_brain", "drill", "fence_check", "maintenance", "remove_cluster", "self_test"),
 )
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
