@@ -135,7 +135,8 @@ def test_the_devices_of_the_fencing_guide_are_valid_and_their_agents_have_those_
     ]
     assert len({device.agent for device in devices}) == 5
     for device in devices:
-        assert device.agent in house.load(house.ROOT / "roles/fencing/vars/debian_13.yml")["__fencing_agent_packages"]
+        releases = house.load(house.ROOT / "roles/common/vars/debian.yml")["__common_releases"]
+        assert device.agent in releases["Debian 13"]["fence_agents"]
         if not (agent := Path("/usr/sbin", device.agent)).exists():
             pytest.skip("NOT RUN: needs the package fence-agents (tools/prerequisites)")
         metadata = subprocess.run([agent, "-o", "metadata"], capture_output=True, text=True, check=True).stdout

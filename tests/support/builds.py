@@ -110,3 +110,8 @@ def pg_config(programs: Path, option: str) -> str:
 def has_pg_cron(programs: Path) -> bool:
     """Return whether a build has that extension."""
     return Path(pg_config(programs, "--pkglibdir"), "pg_cron.so").exists()
+
+
+def both_sudos() -> Path:
+    """Return a root directory with sudo and sudo-rs of Debian testing, and a shell."""
+    return _cached("debian-testing-sudo", lambda root: _unpack(root, "testing", ["sudo", "sudo-rs", "dash"]))

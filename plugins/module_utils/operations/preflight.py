@@ -13,12 +13,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..common.calls import Result, reads
+from ..common.system.platform_facts import FAMILY, PYTHON, TESTED
 from ..common.verdict import Reason, Value, safe, unsafe
 from ..model.ports import Port
 from ..storage.drbd import exposure
 
-PYTHON = (3, 11)
-TESTED = ("Debian 12", "Debian 13")
 CLOCK_SECONDS = 2.0
 MIN_FREE_BYTES = 2 * 2**30
 """The packages, or an empty database with its WAL at the default settings."""
@@ -70,7 +69,7 @@ class Host:
     name: str
     node: bool = False
     error: str = ""
-    family: str = "Debian"
+    family: str = FAMILY
     platform: str = ""
     architecture: str = ""
     python: tuple[int, ...] = PYTHON
@@ -79,10 +78,13 @@ class Host:
 
 
 def _platform(host: Host) -> Iterator[Reason]:
-    if host.family != "Debian":
-        yield unsafe("platform", f"{host.name} runs {host.platform}; install Debian 12 or 13.")
+    if host.family != FAMILY:
+        yield unsafe("platform", f"{host.name} runs {host.platform}; install {' or '.join(TESTED)}.")
     elif host.platform not in TESTED:
-        yield safe("platform", f"{host.name} runs {host.platform}, which no test of pgha.cluster covers.")
+        yield safe(
+            "platform",
+            f"{host.name} runs {host.platform}, which no test of pgha.cluster covers; self_test.yml tests it.",
+        )
     if host.python < PYTHON:
         version = ".".join(map(str, host.python))
         yield unsafe("python", f"{host.name} has Python {version} and needs 3.11; its other checks need that too.")

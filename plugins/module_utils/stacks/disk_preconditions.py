@@ -10,6 +10,7 @@ are not known yet; the role checks them before it installs anything.
 from __future__ import annotations
 
 from ..common.errors import PghaError
+from ..common.system.platform_facts import FULL_KERNELS
 from ..model.cluster import ClusterState
 from ..storage.shared_disk.model import label_of
 from .disk_owner import common_ids
@@ -53,8 +54,8 @@ def check_disks(cluster: ClusterState) -> None:
         raise PghaError(
             f"The kernel of {' and '.join(without)} has no drbd module.",
             expected="a kernel with DRBD support",
-            next_step="install the distribution's full kernel and boot it (Debian: linux-image-amd64; its cloud "
-            "kernels lack DRBD). A container shares its host's kernel and cannot use DRBD. Nothing was changed.",
+            next_step=f"install the distribution's full kernel and boot it ({FULL_KERNELS}; cloud kernels "
+            "lack DRBD). A container shares its host's kernel and cannot use DRBD. Nothing was changed.",
         )
     if _is_deployed(cluster):
         _refuse_another_disk(cluster)

@@ -60,5 +60,5 @@
     that: __drbd_kernel.drbd.module.available | length > 0
     fail_msg: >-
       The kernel {{ ansible_facts['kernel'] }} has no module drbd; some cloud kernels lack it. Install and boot
-      {{ __drbd_kernel_package }}. A container shares its host's kernel and cannot run DRBD.
+      {{ __common_release.kernel }}. A container shares its host's kernel and cannot run DRBD.
     quiet: true

@@ -16,4 +16,4 @@
 
 - name: Let postgres use bubblewrap under AppArmor
   ansible.builtin.include_tasks: apparmor.yml
-  when: __pgbackrest_restricted_namespaces | default(false) and pgbackrest_postgresql | length > 0
+  when: __common_release.restricted_namespaces and pgbackrest_postgresql | length > 0

@@ -1,10 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on every host, including the witness.
-# After a member of etcd was frozen, that version keeps a stale copy of the keys, and never records a synchronous standby again.
 - name: Refuse etcd with the Patroni of Debian 12
   ansible.builtin.assert:
-    that: not pgha_config.etcd or ansible_facts['distribution_release'] != 'bookworm'
+    that: not pgha_config.etcd or __common_release.patroni_with_etcd
     fail_msg: Patroni 3.0 of Debian 12 does not recover from a frozen member of etcd. Use Debian 13, or remove pgha_etcd. Nothing was changed.
     quiet: true
   when: inventory_hostname in pgha_topology.database

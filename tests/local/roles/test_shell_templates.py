@@ -30,7 +30,8 @@ GIVEN = {
 
 def variable_files(role):
     names = ("defaults/main.yml", "vars/debian.yml", "vars/main.yml")
-    return [str(path) for name in names if (path := PROJECT / "roles" / role / name).exists()]
+    own = [str(path) for name in names if (path := PROJECT / "roles" / role / name).exists()]
+    return [str(PROJECT / "roles/common/vars/debian.yml"), *own]
 
 
 @pytest.mark.skipif(

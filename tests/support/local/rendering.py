@@ -65,9 +65,10 @@ def render_all(directory: Path, role: str, templates: Iterable[str], variables: 
     """
     (directory / "given.yml").write_text(variables, encoding="utf-8")
     home = PROJECT / "roles" / role
+    files = (PROJECT / "roles/common/vars/debian.yml", home / "vars/debian.yml", home / "vars/main.yml")
     play = {
         "vars": yaml.safe_load((home / "defaults/main.yml").read_text("utf-8")),
-        "vars_files": [str(home / "vars/debian.yml"), str(home / "vars/main.yml")],
+        "vars_files": [str(path) for path in files if path.exists()],
         "tasks": [show_templates(home / "templates" / name for name in templates)],
     }
     [texts] = evaluate(directory, play, "-e", f"@{directory / 'given.yml'}")

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The platform facts that the roles need, in a tenth of the time of Ansible's ``setup``.
 
+Its constants are all that Python knows of the distributions. The roles' part is in roles/common/vars/debian.yml.
+
 It also has to import on a Python that it refuses.
 """
 
@@ -18,6 +20,9 @@ from ..errors import UNCHANGED, PghaError
 PYTHON = (3, 11)
 OS_RELEASE = Path("/etc/os-release")
 DISTRIBUTIONS = {"debian": "Debian", "ubuntu": "Ubuntu"}
+FAMILY = "Debian"
+TESTED = ("Debian 12", "Debian 13")
+FULL_KERNELS = "linux-image-amd64 on Debian, linux-image-generic on Ubuntu"
 
 
 def _os_release() -> dict[str, str]:
@@ -39,7 +44,7 @@ def read() -> Result:
     if release.get("ID") not in DISTRIBUTIONS or not {"VERSION_ID", "VERSION_CODENAME"} <= release.keys():
         return {"recognised": False}
     facts = {
-        "ansible_os_family": "Debian",
+        "ansible_os_family": FAMILY,
         "ansible_distribution": DISTRIBUTIONS[release["ID"]],
         "ansible_distribution_version": release["VERSION_ID"],
         "ansible_distribution_major_version": release["VERSION_ID"].partition(".")[0],

@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.platform_facts import TESTED
 from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.local.rendering import attempt, evaluate
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
@@ -27,6 +28,7 @@ HOSTS = {
     "trixie": _platform("Debian", "13.1", expected="postgresql-17"),
     "bullseye": _platform("Debian", "11.11", postgresql_version="13", expected="postgresql-13"),
     "noble1": _platform("Ubuntu", "24.04", expected="postgresql-16"),
+    "resolute": _platform("Ubuntu", "26.04", expected="postgresql-18"),
     "noble2": _platform("Ubuntu", "24.04", postgresql_version="16", expected="postgresql-16"),
 }
 
@@ -43,7 +45,8 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
         {"ansible.builtin.include_role": {"name": f"pgha.cluster.{role}", "tasks_from": "preflight", "public": True}}
         for role in ("host", "postgresql")
     ]
-    loaded = {"ansible.builtin.assert": {"that": "expected in __postgresql_packages"}}
+    agents = "('resource-agents' in __pacemaker_packages) == (platform.distribution == 'Debian')"
+    loaded = {"ansible.builtin.assert": {"that": ["expected in __postgresql_packages", agents]}}
     names = HOSTS["bookworm"]["platform"]
     facts = {"ansible.builtin.set_fact": {"cacheable": True} | {name: f"{{{{ platform.{name} }}}}" for name in names}}
     play = {"hosts": "all", "gather_facts": False, "tasks": [facts, *warning, *preflights, loaded]}
@@ -51,7 +54,16 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
     assert done.returncode == 0, done.stdout + done.stderr
     warned = re.findall(r"\[WARNING\]: (\w+) runs (\w+ [\d.]+), which no test", " ".join(done.stderr.split()))
     assert len(warning) == 1
-    assert sorted(warned) == [("bullseye", "Debian 11.11"), ("noble1", "Ubuntu 24.04"), ("noble2", "Ubuntu 24.04")]
+    assert sorted(warned) == [
+        ("bullseye", "Debian 11.11"),
+        ("noble1", "Ubuntu 24.04"),
+        ("noble2", "Ubuntu 24.04"),
+        ("resolute", "Ubuntu 26.04"),
+    ]
+
+
+def test_the_roles_and_python_name_the_same_tested_platforms() -> None:
+    assert house.load(PROJECT / "roles/common/vars/main.yml")["__common_tested_platforms"] == list(TESTED)
 
 
 def test_an_old_python_is_refused_and_installed_packages_do_not_run_the_package_manager(tmp_path: Path) -> None:

@@ -26,7 +26,7 @@ SERVICES = {
 
 def test_a_time_service_is_installed_only_where_there_is_none(tmp_path: Path) -> None:
     play = {
-        "vars_files": [str(PROJECT / f"roles/host/vars/{name}.yml") for name in ("main", "debian")],
+        "vars_files": [str(PROJECT / "roles" / name) for name in ("host/vars/main.yml", "common/vars/debian.yml")],
         "vars": {"host_time_sync": "on", "host_packages": ["postgresql"]},
         "tasks": [show("[inventory_hostname, {'installs': __host_wanted, 'runs': __host_time_service}]")],
     }

@@ -1,1 +1,0 @@
-debian_13.yml
