@@ -84,6 +84,9 @@ def apply(instance: Instance, options: str, *, only_longer: bool, check: bool) -
     data = instance.data
     if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
         return False
+    if not Path(instance.socket).exists():
+        # The operator has started it, and the deploy is about to restart it.
+        return False
     if site_state.read().phase.unmanaged:
         # Its stream from the other site has timeouts of its own.
         return False

@@ -10,3 +10,4 @@
       options: "{{ stack_pacemaker_timeouts.conninfo }}"
       file: /etc/pgha/standby.conninfo
       only_longer: "{{ __stack_pacemaker_before_corosync | default(false) }}"
+  when: __postgresql_deployed | default(true)
