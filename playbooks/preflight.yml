@@ -65,6 +65,7 @@
 
         - name: Note what a deploy would refuse of PostgreSQL
           when: __pgha_probes.host is defined and __pgha_has_postgresql and not __pgha_problems
+          any_errors_fatal: false
           block:
             - name: Check the programs and the configuration of PostgreSQL
               ansible.builtin.import_role:

@@ -101,11 +101,13 @@ class Resource:
         self._store.renew_token(self._pacemaker)
 
     def _launch(self) -> None:
-        from ..postgres.config.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
+        from ..postgres.config.conf_lines import socket_directories  # noqa: PLC0415  # too slow for a failover
+        from ..postgres.config.start_guard import permitted  # noqa: PLC0415
         from ..postgres.local.limits import lacking  # noqa: PLC0415
 
         instance = self._instance
-        options = f"-c config_file='{instance.config_file}' -p {instance.port} -k '{instance.socket_directory}'"
+        sockets = ",".join(socket_directories(instance))
+        options = f"-c config_file='{instance.config_file}' -p {instance.port} -k '{sockets}'"
         if self._processes.is_standby():
             options += "".join(f" -c {name}={value}" for name, value in lacking(instance, self._run).items())
         pg_ctl = [instance.program("pg_ctl"), "start", "-D", instance.data_directory, "-l", instance.log_file]

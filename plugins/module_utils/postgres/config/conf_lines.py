@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from ..instance import Instance
 from . import auto_conf, start_guard
 
 MOST_NESTED = 10
@@ -68,3 +71,14 @@ def read(main: Path, data: Path) -> list[Line]:
 def in_effect(lines: Iterable[Line]) -> dict[str, Line]:
     """Return the last line for each setting."""
     return {line.name: line for line in lines}
+
+
+def socket_directories(instance: Instance) -> list[str]:
+    """Return the cluster's socket directory, and those of the configuration that exist: a missing one fails a start."""
+    found = {os.path.realpath(instance.socket_directory): instance.socket_directory}
+    with contextlib.suppress(OSError, KeyError):
+        line = in_effect(read(instance.postgresql_conf, instance.data))["unix_socket_directories"]
+        for directory in (entry.strip(' "') for entry in line.value.split(",")):
+            if re.fullmatch(r"/[\w./-]*", directory) and Path(directory).is_dir():
+                found.setdefault(os.path.realpath(directory), directory)
+    return list(found.values())
