@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from ...common.system.users import acting_as
 from ..instance import Instance
 from . import auto_conf, start_guard
 
@@ -76,7 +77,7 @@ def in_effect(lines: Iterable[Line]) -> dict[str, Line]:
 def socket_directories(instance: Instance) -> list[str]:
     """Return the cluster's socket directory, and those of the configuration that exist: a missing one fails a start."""
     found = {os.path.realpath(instance.socket_directory): instance.socket_directory}
-    with contextlib.suppress(OSError, KeyError):
+    with contextlib.suppress(OSError, KeyError), acting_as(instance.owner):
         line = in_effect(read(instance.postgresql_conf, instance.data))["unix_socket_directories"]
         for directory in (entry.strip(' "') for entry in line.value.split(",")):
             if re.fullmatch(r"/[\w./-]*", directory) and Path(directory).is_dir():

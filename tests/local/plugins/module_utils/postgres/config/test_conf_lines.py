@@ -22,3 +22,10 @@ def test_includes_quotes_and_alter_system():
         lines = conf_lines.in_effect(conf_lines.read(server.data / "postgresql.conf", server.data))
         for name in ("work_mem", "cluster_name", "temp_buffers", "lock_timeout"):
             assert lines[name].value == server.sql(f"SHOW {name}")
+
+
+def test_the_clusters_socket_directory_comes_first_and_a_missing_one_is_left_out():
+    with local_postgres() as server:
+        with (server.data / "postgresql.conf").open("a") as conf:
+            conf.write(f"""unix_socket_directories = '/none, "/tmp", {server.directory}/.'\n""")
+        assert conf_lines.socket_directories(server.instance) == [str(server.directory), "/tmp"]
