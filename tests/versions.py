@@ -10,13 +10,15 @@ import subprocess
 import sys
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import PRERELEASE, RELEASED, Since
+from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import PRERELEASE, RELEASED
 
 from .support import builds
 
 TESTS = Path(__file__).resolve().parent
 SUITES = {15: "bookworm", 17: "trixie", 18: "forky", PRERELEASE: "experimental"}
 """Debian's builds have ICU, translations and pg_cron. The other versions come from conda-forge."""
+PREVIOUS = {18: "17.10", 19: "18.6"}
+"""From which the indexes are upgraded. pg_upgrade can fail from a minor release that is younger than its own."""
 STARTS_POSTGRESQL = re.compile(
     r"support\.local(\.| import .*)(backups|busy_postgres|legacy|moves|postgres|proxies|publisher|sites)\b"
 )
@@ -57,7 +59,7 @@ def main() -> None:
     if os.geteuid() != 0:
         parser.error("these tests need root")
     programs = programs_of(options.version)
-    previous = programs_of(options.version - 1) if options.version >= Since.TEXT_FOLDED_BY_PROVIDER else programs
+    previous = builds.prefix(PREVIOUS[options.version]) / "bin" if options.version in PREVIOUS else programs
     use_tools(builds.newest_tools())
     if missing := missing_features(programs):
         print(f"NOT RUN, because {programs} lacks it: the tests marked {', '.join(missing)}", flush=True)

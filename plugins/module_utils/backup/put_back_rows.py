@@ -45,14 +45,16 @@ WITH RECURSIVE family (id) AS (
 SELECT 'TABLE ' || conrelid::regclass, quote_ident(conname), pg_get_constraintdef(k.oid), convalidated,
     obj_description(k.oid, 'pg_constraint'), relowner,
     CASE contype WHEN 'c' THEN format('NOT (%%s)', pg_get_expr(conbin, conrelid))
+    WHEN 'n' THEN (SELECT format('num_nulls(%%I) > 0', attname) FROM pg_attribute
+        WHERE (attrelid, attnum) = (conrelid, conkey[1]))
     ELSE (SELECT format('ROW(%%s) IS NOT NULL AND NOT EXISTS (SELECT FROM %%s AS p WHERE (%%s) = (%%1$s))',
             string_agg('r.' || quote_ident(r.attname), ', '), confrelid::regclass,
             string_agg('p.' || quote_ident(p.attname), ', '))
         FROM unnest(conkey, confkey) AS pair (own, other), pg_attribute AS r, pg_attribute AS p
         WHERE (r.attrelid, r.attnum, p.attrelid, p.attnum) = (conrelid, own, confrelid, other)) END
-FROM pg_constraint AS k JOIN family ON conrelid = id JOIN pg_class AS c ON c.oid = id
-WHERE coninhcount = 0 AND (contype = 'c' AND NOT connoinherit
-    OR id = to_regclass(%s) AND (contype = 'c' OR contype = 'f' AND conparentid = 0 AND relkind = 'r'))
+FROM pg_constraint AS k JOIN family ON conrelid = id JOIN pg_class AS c ON c.oid = id, to_regclass(%s) AS target
+WHERE coninhcount = 0 AND CASE WHEN contype = 'c' OR contype = 'n' AND NOT convalidated
+    THEN NOT connoinherit OR id = target ELSE id = target AND contype = 'f' AND conparentid = 0 AND relkind = 'r' END
 """
 """Those that apply to a table, each with the condition on a row ``r`` that breaks it."""
 DOMAINS = """

@@ -58,6 +58,8 @@ class Since:
 
 BUFFER_PIN_EVENTS = ("BufferPin", "BufferCleanup")
 """The wait event of a process that needs a pinned buffer, before 19 and since."""
+COLUMN_VERSION_OPTION = "pg_attver"
+"""Minor releases since 17.12 give it to each column. An earlier pg_dump, as of 18.6, dumps it as if it could be set."""
 PGBACKREST_FOR = {16: (2, 46), 17: (2, 53, 1), 18: (2, 55), 19: (2, 59, 2)}
 """The first pgBackRest that knows each major version."""
 

@@ -114,7 +114,8 @@ def rehearsals(cluster: ClusterState) -> Iterator[Finding]:
     for node in cluster.nodes:
         for obstacle in (Obstacle(**one) for one in node.vitals.obstacles):
             if not (obstacle.setting and node.settings.assignments):
-                refused = "exceeds max_wal_senders" in obstacle.cause
+                # Since PostgreSQL 17, a message quotes the name of a setting.
+                refused = "exceeds max_wal_senders" in obstacle.cause.replace('"', "")
                 usual = more_senders(cluster) if refused else cluster.config.play("deploy")
                 yield Finding(Code.REHEARSAL_FAILED, obstacle.describe(node.name), obstacle.fix or usual)
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..model.versions import Since
+from ..model.versions import COLUMN_VERSION_OPTION, Since
 from ..postgres import gateway
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
@@ -31,6 +31,10 @@ WHERE collversion IS NOT NULL
 TABLES = "SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p')"
 OBJECTS = """
 SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384), (SELECT count(*) FROM pg_largeobject_metadata)
+"""
+VERSIONED_COLUMN = f"""
+SELECT attname FROM pg_attribute, unnest(attoptions) AS option
+WHERE attrelid >= 16384 AND starts_with(option, '{COLUMN_VERSION_OPTION}=') LIMIT 1
 """
 PARTITIONED = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'p' AND NOT relispartition"
 OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version ORDER BY name"

@@ -16,7 +16,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import output_of, run
 from ..common.wait import wait_until
-from ..model.versions import Since
+from ..model.versions import COLUMN_VERSION_OPTION, Since
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import CHECKPOINT_SECONDS
@@ -123,8 +123,20 @@ def _icu_version(upgrade: Upgrade) -> str:
     return found[1] if found else "none"
 
 
+def refuse_older_minor(upgrade: Upgrade) -> None:
+    """Refuse a new version that is older than the old one's minor release, which pg_upgrade --check does not notice."""
+    known = COLUMN_VERSION_OPTION.encode() in Path(upgrade.new.program("pg_dump")).read_bytes()
+    if not known and any(catalogs.everywhere(upgrade.old, catalogs.VERSIONED_COLUMN)):
+        raise PghaError(
+            f"This minor release of PostgreSQL {upgrade.new.version} cannot read the columns of the running one, which "
+            f"have the option {COLUMN_VERSION_OPTION}. The cluster is unchanged.",
+            next_step=f"install a minor release of {upgrade.new.version} that is not older than the running one",
+        )
+
+
 def check(upgrade: Upgrade) -> tuple[list[str], list[str]]:
     """Create the new data directory, and check the running server; return the changed collations, and the warnings."""
+    refuse_older_minor(upgrade)
     try:
         _initdb(upgrade)
         used = list(catalogs.everywhere(upgrade.old, catalogs.COLLATIONS))

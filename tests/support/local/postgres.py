@@ -107,6 +107,13 @@ class LocalPostgres:
             conf.write("".join(f"{line}\n" for line in (*own, "fsync = off", *settings)))
         self.must("pg_ctl", "start", "-D", self.data, "-l", self.directory / f"{self.name}.log")
 
+    def speaking(self, language: str) -> dict[str, str]:
+        """Prepare a start in a language; return its environment. A current C library ignores LANGUAGE in C.UTF-8."""
+        shutil.copytree("/usr/lib/locale/C.utf8", self.directory / "locales/xx_XX.utf8", dirs_exist_ok=True)
+        with (self.data / "postgresql.auto.conf").open("a") as conf:
+            conf.write("lc_messages = 'xx_XX.utf8'\n")
+        return {"LANGUAGE": language, "LOCPATH": f"{self.directory}/locales", "LC_ALL": "xx_XX.utf8"}
+
     def stop(self) -> None:
         """Shut it down cleanly. pg_ctl returns once the PID file is gone, which is before the postmaster exits."""
         self.must("pg_ctl", "stop", "-D", self.data, "-m", "fast")

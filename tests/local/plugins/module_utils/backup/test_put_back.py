@@ -230,6 +230,22 @@ def test_a_table_that_still_exists_keeps_what_was_written_since(site):
     assert site.server.sql(facts, database=name) == "abcd|0|by_name"
 
 
+@pytest.mark.slow_variants
+@pytest.mark.parametrize("mistake", ["DELETE FROM lax", "DROP TABLE lax"])
+def test_rows_come_back_that_a_constraint_has_never_checked(site, mistake):
+    newer = ("NOT NULL n NOT VALID", "CHECK (id > 1) NOT ENFORCED")
+    rules = newer if site.server.version >= 18 else ("CHECK (n IS NOT NULL) NOT VALID",)
+    name = site.database(
+        "CREATE TABLE lax (id int PRIMARY KEY, n int)",
+        "INSERT INTO lax VALUES (1, NULL)",
+        *(f"ALTER TABLE lax ADD {rule}" for rule in rules),
+    )
+    before = site.contents(name)
+    site.recover(name, mistake, "lax")
+    assert site.put_back()[1] == []
+    assert site.contents(name) == before
+
+
 def test_rows_are_delivered_whatever_cannot_be_rebuilt(site):
     name = site.database(UNLOADABLE)
     own = f'ALTER ROLE shop IN DATABASE "{name}" SET'

@@ -114,7 +114,9 @@ def test_the_newest_logical_clients_give_their_wal_senders_to_a_standby_that_is_
             primary.sql(f"SELECT pg_create_logical_replication_slot('{slot}', 'pgoutput')")
             stack.enter_context(consumer(primary, slot))
         node.start()
-        wait_until(lambda: "exceeds max_wal_senders" in (node.directory / "n2.log").read_text(), 30, "it is refused")
+        wait_until(
+            lambda: "standby connections exceeds" in (node.directory / "n2.log").read_text(), 30, "it is refused"
+        )
         config = NodeConfig("x", "n1", "vote", instance=primary.instance)
         probe, room = stack.enter_context(contextlib.closing(PostgresProbe(config))), SenderRoom(config)
 

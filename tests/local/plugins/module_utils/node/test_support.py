@@ -3,12 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a support bundle keeps of the logs of a real server."""
 
+from pathlib import Path
+
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.node import support
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.harmless_log import CATALOGS
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import harmless_log
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.instance import Instance
-from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.builds import pg_config
+from ansible_collections.pgha.cluster.tests.support.local.postgres import binaries, local_postgres
 
 SETTINGS = (
     "logging_collector = on",
@@ -17,7 +20,6 @@ SETTINGS = (
     "log_line_prefix = '%m [%p] %q%u@%d %a '",
     "log_statement = all",
     "log_connections = on",
-    "lc_messages = 'C.UTF-8'",
 )
 CLIENT = """
 CREATE TABLE people (mail text PRIMARY KEY CHECK (mail LIKE '%@%'));
@@ -46,13 +48,15 @@ CHECKPOINT;
     ],
 )
 def test_no_format_or_language_has_a_value_and_the_rest_stays(monkeypatch, language, harmless):
-    if language != "en" and not list(CATALOGS.glob(f"{language}/LC_MESSAGES/postgres-*.mo")):
+    catalogs = Path(pg_config(binaries(), "--localedir"))
+    monkeypatch.setattr(harmless_log, "CATALOGS", catalogs)
+    if language != "en" and not list(catalogs.glob(f"{language}/LC_MESSAGES/postgres-*.mo")):
         pytest.skip("NOT RUN: needs PostgreSQL's translations")
     with local_postgres() as server:
         server.stop()
         with (server.data / "postgresql.conf").open("a") as conf:
             conf.write("\n".join(SETTINGS))
-        server.must("pg_ctl", "start", "-D", server.data, "-l", "first.log", LANGUAGE=language, LC_ALL="C.UTF-8")
+        server.must("pg_ctl", "start", "-D", server.data, "-l", "first.log", **server.speaking(language))
         (server.directory / "client.sql").write_text(CLIENT.format(now=server.sql("SELECT localtimestamp(3)")))
         server.must("psql", "--file=client.sql", PGAPPNAME="Hush")
         server.stop()

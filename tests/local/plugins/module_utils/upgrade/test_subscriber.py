@@ -4,6 +4,7 @@
 from dataclasses import replace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import Since
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Upgrade
@@ -36,6 +37,7 @@ def test_no_worker_writes_during_an_upgrade_and_the_advice_restores_the_subscrip
 
         new = old.beside(upgrade.staging.name)
         new.start()
-        new.sql(*guides.example("guides/upgrade.md", "REFRESH", {"orders, customers": "feed"}).splitlines())
+        if old.version < Since.UPGRADE_KEEPS_SUBSCRIPTIONS:
+            new.sql(*guides.example("guides/upgrade.md", "REFRESH", {"orders, customers": "feed"}).splitlines())
         publisher.sql("INSERT INTO feed VALUES (100)")
         wait_until(lambda: new.sql(ROWS) == "101", 60, "the subscriber has every row")

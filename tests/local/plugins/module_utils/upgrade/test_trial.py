@@ -3,9 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What would stop an upgrade after the primary has stopped, with the installed version as both the old and the new."""
 
+import contextlib
 from dataclasses import replace
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link, preflight
@@ -33,6 +35,18 @@ def test_a_setting_or_library_that_the_new_version_lacks_is_found_beforehand():
         altered.write_text("stats_temp_directory = 'x'\n")
         (found,) = as_owner(preflight.setting_obstacles, upgrade)
         assert f'"stats_temp_directory" in file "{altered}"' in found
+
+
+def test_columns_that_the_new_minor_release_would_dump_wrongly_are_found_beforehand():
+    with local_postgres() as server:
+        upgrade = upgrade_of(server)
+        server.sql("CREATE TABLE t (n int)")
+        as_owner(link.refuse_older_minor, upgrade)
+        forge = "UPDATE pg_attribute SET attoptions = coalesce(attoptions, '{pg_attver=1}')"
+        server.sql(f"{forge} WHERE attrelid = 't'::regclass AND attname = 'n'")
+        is_wrong = "pg_attver" in server.must("pg_dump", "--schema-only")
+        with pytest.raises(PghaError, match="pg_attver") if is_wrong else contextlib.nullcontext():
+            as_owner(link.check if is_wrong else link.refuse_older_minor, upgrade)
 
 
 def test_more_tables_than_locks_are_upgraded_and_partitioned_ones_analysed():

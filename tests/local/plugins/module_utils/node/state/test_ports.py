@@ -30,8 +30,10 @@ def cluster():
         running.config = NodeConfig("shop", "n1", "vote", instance=server.instance, vips=layout["vip_ports"])
         patch.setattr(ports, "PASSWORD_FILE", running.directory / "probe.json")
         ports.PASSWORD_FILE.write_text(json.dumps({"password": PASSWORD}))
-        server.sql("ALTER DATABASE shop SET log_statement = 'all'", "ALTER SYSTEM SET lc_messages = 'C.UTF-8'")
-        server.must("pg_ctl", "restart", "-D", server.data, "-l", running.directory / "primary.log", LANGUAGE="de")
+        server.sql("ALTER DATABASE shop SET log_statement = 'all'")
+        server.must(
+            "pg_ctl", "restart", "-D", server.data, "-l", running.directory / "primary.log", **server.speaking("de")
+        )
         with Session(**server.login) as running.session:
             yield running
 
@@ -62,6 +64,7 @@ def test_a_second_deploy_changes_nothing(cluster):
     assert not done["changed"], done["diff"]
 
 
+@pytest.mark.translations
 def test_a_database_that_refuses_each_login_is_reported(cluster):
     with changed(
         cluster,
@@ -73,6 +76,7 @@ def test_a_database_that_refuses_each_login_is_reported(cluster):
     assert "the write VIP port 5432 (database shop: FATAL: konnte nicht auf Datei" in message
 
 
+@pytest.mark.translations
 def test_a_full_database_is_recognised_in_any_language(cluster):
     limit = "ALTER DATABASE shop CONNECTION LIMIT "
     with cluster.connect(5432), changed(cluster, f"{limit}1", f"{limit}-1"):

@@ -58,6 +58,7 @@ def _script(tmp_path_factory: pytest.TempPathFactory) -> str:
     variables = {
         "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
         "postgresql_config_directory": "@PLACE@/etc", "postgresql_data_directory": "@PLACE@/primary",
+        "__postgresql_is_packaged": True,
     }  # fmt: skip
     task = show_templates([PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"])
     [[text]] = evaluate(tmp_path_factory.mktemp("script"), {"vars": variables, "tasks": [task]})
