@@ -93,6 +93,8 @@ def _notices(output: str) -> list[str]:
 def _pg_upgrade(upgrade: Upgrade, *words: str, for_dump: str = "") -> list[str]:
     """Run it, and return its warnings."""
     old, new = upgrade.old, upgrade.new
+    # There a value of max_locks_per_transaction holds half as many locks, and pg_restore takes those of 1000 objects.
+    for_restore = "-c autovacuum_worker_slots=500" if new.version >= Since.DOUBLED_LOCKS else ""
     with private_instance.directory(old.config) as for_old, private_instance.directory(old.config) as for_new:
         argv = [new.program("pg_upgrade"), "--link", f"--jobs={os.cpu_count()}", f"--socketdir={for_new}", *words]
         argv += ["-b", old.bin_directory, "-B", new.bin_directory, "-d", str(old.data), "-D", str(upgrade.staging)]
@@ -101,7 +103,7 @@ def _pg_upgrade(upgrade: Upgrade, *words: str, for_dump: str = "") -> list[str]:
             settings = private_instance.settings(own, {"shared_buffers": "128MB", "huge_pages": "off"}, data)
             file = Path(settings.pop("config_file"))
             file.write_text(auto_conf.assigned(file.read_text(encoding="utf-8"), settings), encoding="utf-8")
-            argv += [option, f"-c config_file={file} {NO_WORKERS} {for_dump if option == '-o' else ''}"]
+            argv += [option, f"-c config_file={file} {NO_WORKERS} {for_dump if option == '-o' else for_restore}"]
         # It writes scripts to its working directory.
         os.chdir(for_new)
         try:

@@ -305,7 +305,7 @@ def test_a_database_is_not_taken_over_with_too_few_slots(server: LocalPostgres) 
     assert "set max_replication_slots to 11 or more" in refusal(server), "the standby needs one, too"
     assert not refusal(server, max_replication_slots="11")
     server.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')")
-    assert "logical replication slots cdc" in refusal(server, max_replication_slots=12)
+    assert ("logical replication slots cdc" in refusal(server, max_replication_slots=12)) == (server.version < 19)
     assert not refusal(server, max_replication_slots=12, wal_level="Logical")
 
 

@@ -56,6 +56,8 @@ def _standby() -> Iterator[LocalPostgres]:
     """A standby on which the superuser has all of the settings above."""
     with local_postgres() as primary:
         settings = HOSTILE | (HOSTILE_SINCE_17 if primary.version >= 17 else {})
+        if primary.version >= 19:
+            del settings["standard_conforming_strings"]
         primary.sql("CREATE ROLE app", *(f"ALTER ROLE postgres SET {name} = '{to}'" for name, to in settings.items()))
         yield primary.standby()
 

@@ -84,8 +84,9 @@ def test_a_standby_without_a_wal_sender_is_not_sent_to_a_rebuild(limit, locked_o
     assert ("rebuild_standby" in str(report["next"])) is not locked_out
 
 
-def test_a_rehearsal_that_finds_no_wal_sender_is_not_sent_to_a_mere_deploy():
-    cause = "pgha_replication cannot log in on n1: number of requested standby connections exceeds max_wal_senders"
+@pytest.mark.parametrize("setting", ["max_wal_senders", '"max_wal_senders"'])
+def test_a_rehearsal_that_finds_no_wal_sender_is_not_sent_to_a_mere_deploy(setting):
+    cause = f"pgha_replication cannot log in on n1: number of requested standby connections exceeds {setting}"
     refused = replace(node_state("n2", "standby"), vitals=Vitals(obstacles=[Obstacle(REJOIN, cause)._asdict()]))
     (found,) = vitals.rehearsals(cluster_of([refused]))
     assert found.action.startswith("raise max_wal_senders")
