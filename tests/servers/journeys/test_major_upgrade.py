@@ -24,6 +24,12 @@ CREATE UNIQUE INDEX spellings_once ON public.spellings ((normalize(word)));
 CREATE INDEX spellings_search ON public.spellings ((normalize(word, NFKC)))
 """
 """Each release has newer Unicode tables. The first index is rebuilt during the pause, and the second at the end."""
+CRON_FOR_THE_BUILD = """set -e; cd /var/tmp
+apt-get -qq download postgresql-17-cron && dpkg --extract postgresql-17-cron_*.deb cron
+cp cron/usr/lib/postgresql/17/lib/pg_cron.so "$(/opt/pgsql/bin/pg_config --pkglibdir)"
+cp cron/usr/share/postgresql/17/extension/* "$(/opt/pgsql/bin/pg_config --sharedir)/extension"
+"""
+"""17 is an own build, because Debian's 17.12 is newer than its 18.6, which cannot take it over."""
 INVALID = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
 
 
@@ -40,10 +46,12 @@ def new(cluster):
 def test_deploy(cluster, application, old, new):
     for server in cluster.servers():
         server.must(OLD_PACKAGES, timeout=300)
+        if cluster.example.build:
+            server.must(CRON_FOR_THE_BUILD, timeout=300)
     cluster.declare("version", {"postgresql_version": old})
     cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
     must_deploy_and_start(application)
-    cluster.declare("version", {"postgresql_version": new})
+    cluster.declare("version", {"postgresql_version": new, "postgresql_prefix": ""})
 
 
 @pytest.mark.on(*FROM_15)

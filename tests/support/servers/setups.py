@@ -323,7 +323,7 @@ _OTHERS = {
     "zones": Setup(Example("three", additions=(_FIVE_IN_ZONES,), variables={"pgha_memory": "1GB"})),
     "sites_three": Setup(Example("three"), Example("three")),
     "self_test": Setup(Example("three", release="trixie")),
-    "major_18": Setup(Example("vote", release="forky", additions=(BACKUPS,), bare=True), untidy=True),
+    "major_18": Setup(Example("vote", release="forky", additions=(BACKUPS,), bare=True, build="17.10"), untidy=True),
     "move_18": Setup(
         Example("pacemaker"), Example("cloud", release="forky", additions=(BACKUPS,)), NEARBY_SECONDS, untidy=True
     ),
