@@ -1,8 +1,8 @@
 ---
 minor_changes:
   - >-
-    ``preflight.yml``, ``deploy.yml`` and ``upgrade.yml`` warn about an untested version of PostgreSQL or of a tool, and about a pgBackRest that
-    is too old for the PostgreSQL, before they change anything.
+    ``preflight.yml``, ``deploy.yml`` and ``upgrade.yml`` warn about an untested version of PostgreSQL or of a tool before they change
+    anything. They refuse a pgBackRest that is too old for the PostgreSQL.
   - >-
     PostgreSQL 19 works as far as its release candidate shows. That includes the logical move, logical slots with ``wal_level = replica``,
     its higher default of ``max_locks_per_transaction``, and ending a query that pins a buffer during a promotion. ``upgrade.yml`` refuses 19

@@ -62,6 +62,8 @@ COLUMN_VERSION_OPTION = "pg_attver"
 """Minor releases since 17.12 give it to each column. An earlier pg_dump, as of 18.6, dumps it as if it could be set."""
 PGBACKREST_FOR = {16: (2, 46), 17: (2, 53, 1), 18: (2, 55), 19: (2, 59, 2)}
 """The first pgBackRest that knows each major version."""
+PATRONI_FOR = {16: (4, 0), 17: (4, 0), 18: (4, 0, 7)}
+"""Debian 12's Patroni has run only with 15."""
 
 
 class Tool(NamedTuple):
@@ -127,8 +129,15 @@ def untested(postgresql: int, tools: Mapping[str, Version]) -> Iterator[str]:
             yield f"The version of {name} is unknown until apt has the package lists, and may be untested: {covered}."
         elif not oldest <= version[:2] <= newest:
             yield f"{name} {dotted(version)} is untested: {covered}. {advice}"
+    if (own := tools.get("patroni")) and own < (tested := PATRONI_FOR.get(postgresql, ())):
+        yield f"Patroni {dotted(own)} is untested with PostgreSQL {postgresql}: use {dotted(tested)} or later. {advice}"
+
+
+def obstacle(postgresql: int, tools: Mapping[str, Version]) -> str:
+    """Return why these versions cannot work together; empty if nothing is known against them."""
     if (own := tools.get("pgbackrest")) and own < (needed := PGBACKREST_FOR.get(postgresql, ())):
-        yield (
+        return (
             f"pgBackRest {dotted(own)} can neither archive nor back up PostgreSQL {postgresql}. Install "
             f"{dotted(needed)} or later on the nodes and the repository host."
         )
+    return ""

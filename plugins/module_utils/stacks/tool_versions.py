@@ -10,8 +10,9 @@ import shutil
 from collections.abc import Collection, Sequence
 
 from ..common.calls import Result, reads
+from ..common.errors import UNCHANGED, PghaError
 from ..common.runner import Runner, run
-from ..model.versions import Version, numbers, untested
+from ..model.versions import Version, numbers, obstacle, untested
 from ..postgres.config import packages as dpkg
 
 FROM_PGDG = ("patroni", "pgbackrest", "pgbouncer", "pgpool2")
@@ -38,6 +39,8 @@ def expected(runner: Runner, packages: Sequence[str], *, pgdg: bool) -> dict[str
 
 @reads
 def check(packages: Sequence[str] = (), postgresql: int = 0, *, pgdg: bool = False) -> Result:
-    """Return the ``warnings``, which Ansible shows once for all hosts."""
+    """Refuse versions that cannot work together. Return the ``warnings``, which Ansible shows once for all hosts."""
     tools = expected(run, packages, pgdg=pgdg) if packages and shutil.which("apt-cache") else {}
+    if problem := obstacle(postgresql, tools):
+        raise PghaError(f"{problem} {UNCHANGED}")
     return {"warnings": list(untested(postgresql, tools))}

@@ -4,8 +4,10 @@
 """Which versions are named as untested, and how a host's are found."""
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.model.versions import has, untested
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks import tool_versions
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.tool_versions import expected
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
@@ -47,7 +49,7 @@ def test_the_ends_of_each_range_are_tested(postgresql):
         (20, {"pgbackrest": (2, 60)}, "PostgreSQL 20 is untested"),
         (18, {"haproxy": (3, 10, 1)}, "HAProxy 3.10.1 is untested: the tests of pgha.cluster cover 2.6 to 3.2."),
         (18, {"pgbackrest": ()}, "The version of pgBackRest is unknown"),
-        (18, {"pgbackrest": (2, 45)}, "pgBackRest 2.45 can neither archive nor back up PostgreSQL 18. Install 2.55"),
+        (17, {"patroni": (3, 0, 2)}, "Patroni 3.0.2 is untested with PostgreSQL 17: use 4.0 or later."),
     ],
 )
 def test_each_other_version_gets_one_warning(postgresql, tools, start):
@@ -58,3 +60,11 @@ def test_each_other_version_gets_one_warning(postgresql, tools, start):
 def test_a_role_gives_a_version_as_text_number_or_list():
     assert [has(version, "FAILOVER_SLOTS") for version in ("", "16", 16, "17", 18)] == [False] * 3 + [True] * 2
     assert [has(version, "PGBOUNCER_AUTH_DBNAME") for version in ([], [1, 19, 1], [1, 20, 0])] == [False, False, True]
+
+
+def test_a_pgbackrest_that_could_not_archive_the_wal_is_refused(monkeypatch):
+    monkeypatch.setattr(tool_versions, "expected", lambda *_, **__: {"pgbackrest": (2, 45)})
+    monkeypatch.setattr(tool_versions.shutil, "which", lambda name: name)
+    assert tool_versions.check(["pgbackrest"], 15) == {"warnings": []}
+    with pytest.raises(PghaError, match="can neither archive nor back up PostgreSQL 18"):
+        tool_versions.check(["pgbackrest"], 18)
