@@ -26,6 +26,7 @@ from ..common.runner import output_of
 from ..common.text.sql import QUOTE_ALL, plain, quoted
 from ..common.wait import wait_until
 from ..model.move import ROLE
+from ..model.versions import COLUMN_VERSION_OPTION
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import SUPERUSER
@@ -158,10 +159,13 @@ def _restore(job: Job, source: Side, old: Side, databases: Sequence[str]) -> Ite
             schema.Transfer(job.binaries, source, old, database, database, tablespaces=False).run()
             different = list(definitions.differences(source, old, database, remembered=False))
         except PghaError as failed:
-            yield Obstacle(
-                f"{database} cannot be restored on {job.own.name}: {one_line(failed, 1000)} "
-                "(correct that object, or give the inventory the package, setting or locale that it needs)"
+            said = one_line(failed, 1000)
+            fix = (
+                f"install a minor release of PostgreSQL on {job.own.name} that is not older than the source's"
+                if f'"{COLUMN_VERSION_OPTION}"' in said
+                else "correct that object, or give the inventory the package, setting or locale that it needs"
             )
+            yield Obstacle(f"{database} cannot be restored on {job.own.name}: {said} ({fix})")
         else:
             restored.append(database)
             yield from (Obstacle(f"after a dump and restore, {text}: rewrite or drop it") for text in different)

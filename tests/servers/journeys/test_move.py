@@ -9,6 +9,8 @@ from ansible_collections.pgha.cluster.tests.support.operations import moves
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = pytest.mark.on("move", "move_18")
+BEFORE_18_6 = "--allow-downgrades postgresql-15/bookworm postgresql-client-15/bookworm"
+"""The security update 15.20 is newer than Debian's 18.6, whose pg_dump does not understand its columns."""
 BY_HAND = """SET default_transaction_read_only = off; SET SESSION AUTHORIZATION pgha_move;
 UPDATE public.orders SET details = '{}' WHERE id = 1"""
 
@@ -22,6 +24,8 @@ def _fail_over(cluster):
 
 
 def test_the_first_deploy_lists_the_obstacles(sites):
+    for server in sites.application.cluster.servers() if sites.standby.release == "forky" else ():
+        server.install(BEFORE_18_6)
     moves.must_start(sites)
     said = " ".join(sites.standby.playbooks.run("deploy").output.split())
     tidy = ("pgbench_history has no replica identity", "unlogged table public.carts", "in archive,", "ddl_freeze")
