@@ -72,6 +72,9 @@ class Pair:
             data = home / "primary"
             self.instances[name] = instance_of(self.settings[name], data, home)
         first.must("pg_basebackup", "-D", "n1/primary", "-c", "fast", "--no-sync")
+        # The server that it was copied from keeps its socket.
+        with (first.directory / "n1/primary/postgresql.conf").open("a") as conf:
+            conf.write("unix_socket_directories = ''\n")
         # The others are copies of the first, as after a clone.
         for name in names[1:]:
             first.must("/bin/cp", "--archive", "n1/primary", name)
