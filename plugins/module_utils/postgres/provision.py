@@ -30,12 +30,21 @@ LOGIND_FILE = Path("/etc/systemd/logind.conf.d/zz-pgha.conf")
 
 @reads
 def inspect(*, instance: Instance, is_own_build: bool) -> Result:
-    """Refuse programs that the cluster cannot run on, and a configuration that it cannot take over."""
+    """Refuse programs that the cluster cannot run on, and a configuration that it cannot take over.
+
+    Return which of :func:`copy_configuration` and :func:`keep_shared_memory` have something to do.
+    """
     if is_own_build:
         own_build.verify(instance)
     if obstacle := relocation.obstacle(instance):
         raise PghaError(f"PostgreSQL cannot be set up on this node: {obstacle}. {UNCHANGED}")
-    return {}
+    return {"moves_configuration": relocation.is_due(instance), "removes_ipc": _removes_ipc()}
+
+
+def _removes_ipc() -> bool:
+    """Read the configuration only if the default would do that."""
+    argv = ["systemd-analyze", "cat-config", "systemd/logind.conf"]
+    return removes_ipc("") and removes_ipc(run(argv, timeout=30).stdout)
 
 
 @acts
@@ -51,7 +60,7 @@ def copy_configuration(*, instance: Instance, check_mode: bool) -> Result:
 @acts
 def keep_shared_memory(*, check_mode: bool) -> Result:
     """Keep systemd-logind from deleting PostgreSQL's shared memory when the user postgres logs out."""
-    due = removes_ipc(run(["systemd-analyze", "cat-config", "systemd/logind.conf"], timeout=30).stdout)
+    due = _removes_ipc()
     if due and not check_mode:
         FileSpec(LOGIND_FILE.parent, "root", "root", 0o755, None).apply()
         write_atomically(LOGIND_FILE, "# Placed by pgha.cluster.\n[Login]\nRemoveIPC=no\n", 0o644)

@@ -11,7 +11,7 @@
   pgha.cluster._node:
     call: postgres.provision.copy_configuration
     with: {instance: "{{ __postgresql_instance }}"}
-  when: postgresql_taken_over and not postgresql_files_only
+  when: postgresql_taken_over and not postgresql_files_only and __postgresql_inspected.moves_configuration | default(true)
 
 - name: Write the configuration files, the passwords and the certificate
   pgha.cluster.place:

@@ -10,3 +10,4 @@
     with:
       instance: "{{ __postgresql_instance }}"
       is_own_build: "{{ __postgresql_prefix | length > 0 }}"
+  register: __postgresql_inspected

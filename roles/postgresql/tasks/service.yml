@@ -11,7 +11,7 @@
 - name: Keep the shared memory when postgres logs out
   pgha.cluster._node:
     call: postgres.provision.keep_shared_memory
-  when: postgresql_managed
+  when: postgresql_managed and __postgresql_inspected.removes_ipc | default(true)
 
 # S2: an old primary that starts at boot would accept writes that no other node has.
 - name: Install pgha-start-permit, and keep PostgreSQL from starting at boot

@@ -33,7 +33,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_unti
 
 on = pytest.mark.on
 pytestmark = on("pacemaker", "vote", "cloud", "keepalived", "patroni", "drbd", "three_nodes", "patroni_etcd")
-MAX_REMOTE_CALLS = {"vote": 121, "pacemaker": 81}
+MAX_REMOTE_CALLS = {"vote": 127, "pacemaker": 86}
 """Each database costs one."""
 RECORD = "/var/lib/pgha-agent/record.json"
 

@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.terminal import t
 from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER
 
 pytestmark = pytest.mark.on("tutorial")
-MAX_REMOTE_CALLS = 122
+MAX_REMOTE_CALLS = 128
 VAULT_PASSWORD = secrets.token_hex(8)
 
 

@@ -88,7 +88,7 @@ def refusal(instance):
 
 
 def test_refusals(server, instance):
-    assert provision.inspect(instance=instance, is_own_build=False) == {}
+    assert provision.inspect(instance=instance, is_own_build=False)["moves_configuration"]
     assert "Set postgresql_port: 5432" in refusal(replace(instance, port=1921))
     assert "is in the data directory" in refusal(replace(instance, config_directory=str(server.data)))
     shutil.chown(server.data, "nobody")
