@@ -32,6 +32,7 @@ from ..postgres.config import plain, relocation
 from ..postgres.gateway import Session
 from ..postgres.instance import PASSWORD_FILE, Instance
 from ..postgres.model import State
+from ..postgres.provision import STOP_SECONDS
 from ..runtime import site_state
 from . import config
 from .managers.agent import AgentManager
@@ -42,7 +43,6 @@ UNITS = Path("/etc/systemd/system")
 OWN_COMMANDS = "pgha-commands.conf"
 """The drop-in with which the unit runs a PostgreSQL that is not in Debian's places."""
 AGENT, AGENT_STATE = Path("/usr/bin/pgha-agent"), "/var/lib/pgha-agent"
-STOP_SECONDS = 3600.0
 MANAGERS = (
     "pgha-observer", "pgha-site", "pgha-standby", "pgha-rejoin", "pgha-catch-up", "pgha-recall", "patroni", "pacemaker",
     "pgha-agent",
