@@ -20,10 +20,24 @@ CONFIGURATION = ROOT / "docs" / "site"
 PAGES = ("*.md", "*.rst", "docs/**/*.md", "roles/*/README.md", "tests/lab/roles/*/README.md")
 
 NAVIGATION = {
-    "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks", "docs/fault-matrix"],
-    "Operation": ["docs/tutorial", "docs/installing", "docs/guides/README", "docs/runbooks/README"],
+    "From set-up to night shift": [
+        "docs/choosing-a-stack",
+        "docs/limits",
+        "docs/tutorial",
+        "docs/guides/databases",
+        "docs/guides/drivers",
+        "docs/guides/backups",
+        "docs/guides/monitoring",
+        "docs/guides/alerts",
+        "docs/guides/drill",
+        "docs/guides/settings",
+        "docs/guides/rolling-restart",
+        "docs/runbooks/on_call",
+    ],
+    "Other tasks": ["docs/guides/README", "docs/runbooks/README"],
+    "Background": ["docs/architecture", "docs/benchmarks", "docs/fault-matrix"],
     "Look-up": ["docs/reference/README", "Plugins <collection/index>", "docs/glossary", "Changelog <CHANGELOG>"],
-    "Development": [
+    "For contributors": [
         "CONTRIBUTING",
         "docs/testing",
         "tests/lab/roles/lab/README",
