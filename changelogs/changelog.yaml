@@ -13,8 +13,28 @@ releases:
   0.2.0:
     changes:
       breaking_changes:
+        - A former primary now rejoins by itself. ``pgha_rejoin=manual`` keeps it
+          stopped as before.
+        - Every database node has health endpoints on port 8008 (``pgha_health_port``,
+          ``pgha_monitors``) and the command ``pgha``.
+        - Messages, logs and task names use standard PostgreSQL and Pacemaker terms.
+          Scripts that match message text should use finding codes instead.
+        - Scripts can no longer start PostgreSQL on ``pacemaker``, ``keepalived``
+          and ``vote``. To start it by hand, put ``pgha-start-permit run`` before
+          the command.
         - The collection declares ansible-core 2.19, the version that it is tested
           with.
+        - '``pgha_failure_tolerance_seconds`` defaults to 5. On the stacks ``pacemaker``
+          and ``drbd`` the outage after a power cut grows by about 4 s; set it to
+          1 for the timing of 0.1.0.'
+        - '``pgha_hooks`` works on every stack. Hooks receive new kinds of event,
+          and every event has ``cluster``, ``node`` and ``severity``.'
+        - fencing - a VM that Pacemaker fences now stays off. ``pgha-agent`` powers
+          it on only if it was running. Set the option ``pcmk_reboot_action`` to ``reboot``
+          for the earlier behaviour.
+        - postgresql - entries of type ``local`` in ``postgresql_hba`` never matched.
+          They apply now, to all but the cluster's own roles; review them before the
+          next deploy.
       bugfixes:
         - A cluster of three or more nodes no longer gets the warning about a missing
           witness.
@@ -84,9 +104,6 @@ releases:
           of 60 s instead of the standbys' short one.
         - postgresql - a password with a colon or a backslash was escaped wrongly
           in ``.pgpass``.
-        - postgresql - entries of type ``local`` in ``postgresql_hba`` never matched.
-          They apply now, to all but the cluster's own roles; review them before the
-          next deploy.
         - postgresql - lists, null, block scalars and small numbers in the settings
           were written in a form that PostgreSQL misread or refused.
         - rebuild_standby - the diverged WAL that a rewind keeps no longer includes
@@ -112,15 +129,11 @@ releases:
           and a hanging archive command no longer delay it.
       major_changes:
         - A former primary now rewinds itself and rejoins after a failover, if it
-          provably discards no acknowledged commit. ``pgha_rejoin=manual`` keeps it
-          stopped as before.
+          provably discards no acknowledged commit.
         - All timeouts derive from the new variable ``pgha_failure_tolerance_seconds``,
-          default 5. A shorter stall no longer gets a node fenced. On the stacks ``pacemaker``
-          and ``drbd`` the outage after a power cut grows by about 4 s; set it to
-          1 for the timing of 0.1.0.
+          default 5. A shorter stall no longer gets a node fenced.
         - On the stacks ``pacemaker``, ``keepalived`` and ``vote`` only the cluster
           manager can start PostgreSQL. A deploy puts that into effect without a restart.
-          To start it by hand, put ``pgha-start-permit run`` before the command.
         - The stack ``patroni`` runs Debian's Patroni on a ZooKeeper ensemble, under
           the same playbooks.
       minor_changes:
@@ -130,10 +143,6 @@ releases:
           its smallest node. An existing one changes only with ``pgha_sizing=always``.
         - A switchover pauses the PgBouncer instances in ``pgha_poolers`` on every
           stack.
-        - Every database node has health endpoints on port 8008 (``pgha_health_port``,
-          ``pgha_monitors``) and the command ``pgha``.
-        - Messages, logs and task names use standard PostgreSQL and Pacemaker terms.
-          Scripts that match message text should use finding codes instead.
         - On PostgreSQL 17 and later, logical slots with the option ``failover`` survive
           a switchover and a failover.
         - On the stack ``drbd``, ``pgha_service`` can be an NFS server with declared
@@ -167,8 +176,6 @@ releases:
         - '``pgha_haproxy``, ``pgha_pgbouncer`` and ``pgha_pgpool`` install these
           proxies, on the group ``pgha_proxy`` or on the nodes, optionally behind
           ``pgha_proxy_vip``.'
-        - '``pgha_hooks`` works on every stack. Hooks receive new kinds of event,
-          and every event has ``cluster``, ``node`` and ``severity``.'
         - '``pgha_monitoring`` installs Prometheus exporters. ``monitoring_config.yml``
           writes a scrape configuration, alert rules and a dashboard.'
         - '``pgha_rebuild=backup`` builds a standby from the repository, with a delta
@@ -190,9 +197,6 @@ releases:
         - deploy - warns on a platform that no test covers, such as Ubuntu.
         - deploy, status - check the resource agent ``ocf:heartbeat:pgsql`` for the
           hooks that the collection relies on.
-        - fencing - a VM that Pacemaker fences now stays off. ``pgha-agent`` powers
-          it on only if it was running. Set the option ``pcmk_reboot_action`` to ``reboot``
-          for the earlier behaviour.
         - fencing - a device's ``off_seconds`` sets the fence delay of two nodes without
           a witness. It defaults to 15 s for all but IPMI and SCSI devices, and ``fence_check``
           reports a device that is too slow for it.
@@ -226,7 +230,7 @@ releases:
         endpoints, alerts, metrics and a failover drill. The deploy sets up databases,
         proxies and pgBackRest backups. Point-in-time restore, major upgrades, the
         stack ``patroni`` and an NFS server on ``drbd`` are new. A cluster of 0.1.0
-        is upgraded by a deploy under load; read ``docs/guides/upgrade.md`` first.
+        is upgraded by a deploy under load; read "Breaking Changes" first.
     fragments:
       - 0.2.0.yml
       - agent-fencing.yml
@@ -478,6 +482,18 @@ releases:
     release_date: '2026-12-30'
   0.3.0:
     changes:
+      breaking_changes:
+        - If 0.2.0 has run a major upgrade of a cluster with subscriptions, background
+          workers or tablespaces, its standbys may be damaged. Follow the entries
+          "rewind" and "upgrade" under "Bugfixes".
+        - backups - WAL is archived asynchronously, and ``archive_queue_max`` defaults
+          to ``auto``, half of what the disk could hold.
+        - pacemaker - the deploy replaces the resource agent. Run it on a healthy
+          cluster, and run it again at once if it is interrupted.
+        - pgbouncer - the owner of a database can restore its own dump. The function
+          ``pgha_proxy.verifier`` is now ``information_schema.pgha_verifier``. A dump
+          from before the upgrade still has the schema ``pgha_proxy``; its owner restores
+          it with ``pg_restore -N pgha_proxy``.
       bugfixes:
         - A rewind fetches the WAL of the last common checkpoint if the old primary
           has removed it, and keeps it if the new primary has.
@@ -542,8 +558,6 @@ releases:
           started Pacemaker counted as stopped, and was not fenced.
         - pg_standby, pg_basebackup - a running standby of a busy primary is no longer
           taken for diverged.
-        - pgbouncer - the owner of a database can restore its own dump. The function
-          ``pgha_proxy.verifier`` is now ``information_schema.pgha_verifier``.
         - rebuild_standby, add_standby - wait for as long as the standby catches up,
           instead of failing after three or five minutes.
         - restore - each file system is budgeted and watched, and a mistyped restore
@@ -600,8 +614,6 @@ releases:
         - With ``pgha_backup``, a node takes the WAL that the primary has removed
           from the backup repository, and needs no clone. The new service ``pgha-catch-up``
           does this on a running standby, without ``restore_command``.
-        - backups - WAL is archived asynchronously, and ``archive_queue_max`` defaults
-          to ``auto``, half of what the disk could hold.
         - deploy - ``pgha_packages`` installs extension packages on every node, and
           the status reports packages that differ.
         - deploy - it knows the packages of Ubuntu 24.04 and those of ``fence_virsh``,
@@ -653,7 +665,7 @@ releases:
         for preflight, data verification, a support bundle and removal are new. A
         major upgrade by 0.2.0 could damage the standbys; the bugfixes below say how
         to check them. A cluster of 0.1.0 or 0.2.0 is upgraded by a deploy under load;
-        read ``docs/guides/upgrade.md`` first.
+        read "Breaking Changes" and "Security Fixes" first.
       security_fixes:
         - pgbouncer - before version 1.21, a client could get the result of another
           client's prepared statement. New clusters now use session mode there. One
@@ -733,6 +745,27 @@ releases:
   0.4.0:
     changes:
       breaking_changes:
+        - A primary whose disk stands still is now replaced. If snapshots freeze your
+          disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
+        - A secrets file of another cluster, an outdated or edited one, and a missing
+          one are refused before any host is changed. Such a file replaced the passwords,
+          the certificates and the key of the backup repository. To set passwords
+          of your own, or to undo a rotation, add ``-e pgha_accept=new_passwords``.
+        - Corosync sends packets of at most 1280 bytes, so a link that drops larger
+          ones no longer stalls the cluster. If a link between your nodes has a smaller
+          MTU, set ``totem.knet_mtu`` in ``corosync_settings`` before the deploy.
+        - Status says "redundant" only if the rehearsal passes, so after the upgrade
+          it may report faults that were there before. See ``docs/runbooks/rehearsal.md``.
+        - host - sets ``net.ipv4.tcp_retries2`` to 8 on every host, or to 9 with a
+          failure tolerance above 50 s. TCP then gives up on a dead peer after about
+          100 s or 200 s. Run ``deploy.yml`` to apply it. To keep a value of your
+          own, put it in ``host_sysctl``.
+        - pacemaker - ``pgha-guard`` does the work of ``pgha-watch`` and ``pgha-recall``,
+          and logs it. The deploy removes ``pgha-watch.service``, so take it out of
+          your monitoring. A new cluster no longer diverts ``crm_attribute``.
+        - pgha - ``pgha why`` and ``pgha switchover`` are new. Both use TCP port 5481
+          (``pgha_control_port``) between the nodes; open it in a firewall of your
+          own.
         - standby cluster - if you migrated with 0.3.0 from a foreign source that
           was restarted before the promotion, look for lost rows. Without starting
           the old source, run ``pg_controldata <its data directory>``. On the new
@@ -773,10 +806,6 @@ releases:
           for ever.
         - A rebuild moves the remains of a deleted data directory aside, and no longer
           refuses them.
-        - A secrets file of another cluster, an outdated or edited one, and a missing
-          one are refused before any host is changed. Such a file replaced the passwords,
-          the certificates and the key of the backup repository. To set passwords
-          of your own, or to undo a rotation, add ``-e pgha_accept=new_passwords``.
         - A standby starts with the limits that its WAL needs. One with a lower ``max_connections``
           than its primary could not be promoted.
         - On ``pacemaker`` with two nodes, a standby that wins the election and dies
@@ -891,7 +920,7 @@ releases:
           work, which includes the primary's fence device.
         - On ``pacemaker``, ``keepalived`` and ``vote``, a primary that makes no progress
           for the failure tolerance plus 10 s is replaced, even if it cannot stop
-          itself. If snapshots freeze your disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
+          itself.
         - '``pgha_backup.second`` adds a second backup repository, with its own key,
           retention and verification.'
         - '``pgha_copy_of`` starts a new cluster from another''s backup, with its
@@ -911,9 +940,6 @@ releases:
         - A rolling restart lowers ``max_connections`` and the related limits, with
           one restart of the primary.
         - An ``ALTER SYSTEM`` of a replication setting is undone, with the event ``settings_repaired``.
-        - Corosync sends packets of at most 1280 bytes, so a link that drops larger
-          ones no longer stalls the cluster. If a link between your nodes has a smaller
-          MTU, set ``totem.knet_mtu`` in ``corosync_settings`` before the deploy.
         - For the standby's write probe, the replication role may connect from the
           nodes to the database ``postgres``. ``pgha-agent`` has ``CAP_KILL``.
         - Status quotes the cause of a failure from the server log, estimates the
@@ -943,23 +969,15 @@ releases:
         - drill - on a standby cluster it rehearses a takeover on one node, which
           ``pgha_drill_hold`` keeps writable for your own tests.
         - etcd - ``etcd_replace_member`` replaces a member whose data is damaged.
-        - host - sets ``net.ipv4.tcp_retries2`` to 8 on every host, or to 9 with a
-          failure tolerance above 50 s. TCP then gives up on a dead peer after about
-          100 s or 200 s. Run ``deploy.yml`` to apply it. To keep a value of your
-          own, put it in ``host_sysctl``.
         - keepalived, vote - the primary creates the slot of a running standby again
           if it was dropped.
         - make - ``make unit`` runs only the tests that start no process, and ``make
           local`` the others.
-        - pacemaker - ``pgha-guard`` does the work of ``pgha-watch`` and ``pgha-recall``,
-          and logs it. The deploy removes ``pgha-watch.service``, so take it out of
-          your monitoring. A new cluster no longer diverts ``crm_attribute``.
         - pacemaker - the primary makes a test commit every 5 s, and fails over when
           one hangs for 60 s.
         - pgha - ``pgha why`` explains the role of a node and names the next command.
           ``pgha switchover`` switches over from any node, with the refusals and the
-          PgBouncer pause of the playbook. Both use TCP port 5481 (``pgha_control_port``)
-          between the nodes; open it in a firewall of your own.
+          PgBouncer pause of the playbook.
         - pgha-agent - ``pgha-agent forget`` gives up a node's term. Status and the
           runbooks advise it in place of deleting the state file.
         - pgha-observer - a hanging disk, query or cluster manager no longer delays
@@ -975,7 +993,8 @@ releases:
         or Debian release and back. Several ways to lose a commit in a failover are
         fixed, most of them on ``pacemaker``. If you migrated with 0.3.0 or have subscriptions,
         do the checks under "Breaking Changes". A cluster of any earlier release is
-        upgraded by a deploy under load; read ``docs/guides/upgrade.md`` first.
+        upgraded by a deploy under load; read "Breaking Changes" and "Security Fixes"
+        first.
       security_fixes:
         - support_bundle - a password on the line after ``PASSWORD`` in a logged statement
           is now masked. Only passwords that are in neither the inventory nor the

@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - logical move - the deploy rehearses the move on two private servers before it changes the source, also in check mode, and names what fails.
+  - logical move - the deploy runs a trial move on two private servers before it changes the source, also in check mode, and names what fails.
     A ``NOT VALID`` check that no row breaks, and a ``NOT ENFORCED`` one, are no longer refused.
 breaking_changes:
   - A logical move compares more of the schema, such as the order of columns and the owners of extensions. If the promotion of a move in progress names such a

@@ -11,7 +11,7 @@ minor_changes:
 bugfixes:
   - On PostgreSQL 17 and later, status did not recognise that a standby was refused for lack of a WAL sender.
   - >-
-    ``upgrade.yml`` refuses a minor release that cannot read the columns of the running one, such as 18.6 after 17.12. It used to fail and
+    ``upgrade.yml`` refuses a minor version that cannot read the columns of the running one, such as 18.6 after 17.12. It used to fail and
     roll back while writes were paused.
   - On PostgreSQL 18, the script of ``recover_data.yml`` also puts back rows that break a ``NOT NULL`` constraint which is ``NOT VALID``.
   - With pgBackRest 2.60, one bad page in a backup failed ``restore.yml``, ``recover_data.yml`` and later the expiry of old backups.
