@@ -107,8 +107,11 @@ class Client:
         return rows
 
     def take_warnings(self) -> str:
-        """Return and clear the notices received since the last call."""
-        warnings = " ".join(str(notice).strip() for notice in self.connection.notices)
+        """Return and clear the warnings received since the last call.
+
+        A NOTICE is none: PgBouncer sends one to a client that has waited 5 s for a server.
+        """
+        warnings = " ".join(text.strip() for text in self.connection.notices if not text.startswith("NOTICE:"))
         self.connection.notices = []
         return warnings
 

@@ -33,7 +33,7 @@ def classify(error: BaseException | None, *, sent: bool, still_connected: bool, 
     :param sent: whether the statement was sent; without a connection it was not.
     :param still_connected: whether the connection survived the attempt. A server that returns an error and keeps the
         connection has rolled back; one that closes it may have committed first.
-    :param warnings: the server's notices. One of them reports a canceled wait for the standby; the commit is then only
+    :param warnings: the server's warnings. One of them reports a canceled wait for the standby; the commit is then only
         local, which does not count as acknowledged.
     """
     if error is None:
