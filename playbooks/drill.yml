@@ -3,7 +3,7 @@
 # Proves failover on your own cluster. It writes to a scratch database through the write VIP, injects each fault, waits until the
 # cluster is redundant again, and checks every acknowledged commit. It writes a JSON and an HTML report, and fails if a commit
 # was lost or two nodes accepted writes. Your clients are interrupted as in a real failover. With --check it only shows the plan.
-# On a standby cluster it rehearses a takeover on one node instead, and interrupts no client of the source.
+# On a standby cluster it runs the site drill instead, which tests a takeover on one node and interrupts no client of the source.
 #
 #   ansible-playbook -i <inventory> playbooks/drill.yml [-e pgha_confirm=<cluster>] [-e pgha_drill_faults=switchover,kill]
 #   ansible-playbook -i <standby cluster> playbooks/drill.yml [-e pgha_drill_hold=true] [-e pgha_target=n2]
@@ -81,7 +81,7 @@
         __pgha_drill_password: "{{ lookup('ansible.builtin.password', '/dev/null', length=32, chars=['ascii_letters', 'digits']) }}"
       no_log: true
 
-- name: Rehearse the takeover of a standby cluster
+- name: Run the site drill on a standby cluster
   hosts: pgha_database
   any_errors_fatal: true
   max_fail_percentage: 99

@@ -31,8 +31,8 @@ files:
   <config>/conf.d/00-pgha-sizing.conf: the sized settings
   <config>/pgha-start-guard.conf: the start guard
   <config>/pgha-ca.crt: the cluster's CA certificate, for clients that verify the server
-  <data>.pgha-old-<time>: the data directory before a clone; a playbook's next clone deletes it
-  <data>.pgha-diverged-<time>: the WAL that a rewind undid, and a server log from the data directory; a playbook's next rewind deletes it
+  <data>.pgha-old-<time>: the data directory before a clone; only you delete it
+  <data>.pgha-diverged-<time>: the WAL that a rewind undid, and a server log from the data directory; only you delete it
   <data>.pgha-progress: the progress of a running clone
   <data>.pgha-damage.json: what `verify_data.yml` has last found
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`

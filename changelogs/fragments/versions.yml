@@ -16,4 +16,5 @@ bugfixes:
   - On PostgreSQL 18, the script of ``recover_data.yml`` also puts back rows that break a ``NOT NULL`` constraint which is ``NOT VALID``.
   - With pgBackRest 2.60, one bad page in a backup failed ``restore.yml``, ``recover_data.yml`` and later the expiry of old backups.
   - With pgBackRest 2.53 or later, an unknown option in its configuration blocked backups and restores. It is now a warning.
+  - With a PgBouncer that sends a notice to waiting clients, the drill counted their commits as unknown, and did not check them.
   - Status missed an expiry of old backups that failed within a second after the backup.

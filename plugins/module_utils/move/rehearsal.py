@@ -92,7 +92,7 @@ def _server(name: str, job: Job, data: Path, as_owner: list[str]) -> Iterator[Si
             wait_until(lambda: process.poll() is not None or Processes(data).status() == "ready", deadline, "it starts")
             if process.returncode is not None:
                 said = private_instance.errors(data.with_suffix(".log"))
-                raise PghaError("The server for the rehearsal does not start.", said=said)
+                raise PghaError("The server for the trial move does not start.", said=said)
             login = private_instance.login(Path(sockets))
             with contextlib.closing(Side(name, login, {**login, "user": ROLE})) as side:
                 for role in {ROLE, *job.own.column(CLUSTER_ROLES, list(job.own_roles))} - {SUPERUSER}:
@@ -118,7 +118,7 @@ def _stand_ins(job: Job, source: Side, place: Path) -> Iterator[tuple[Side, Side
         place.mkdir(mode=0o700)
         shutil.chown(place, owner)
         for argv in ([*initdb, str(first)], ["cp", "--archive", str(first), str(second)]):
-            failure = "The servers for the rehearsal cannot be created."
+            failure = "The servers for the trial move cannot be created."
             output_of(["setpriv", *as_owner, "--", "env", "--chdir=/", *argv], failure, timeout=START_SECONDS)
         with (
             _server(f"the stand-in for {source.name}", job, first, as_owner) as old,
@@ -126,7 +126,7 @@ def _stand_ins(job: Job, source: Side, place: Path) -> Iterator[tuple[Side, Side
         ):
             yield old, new
     except OSError as failed:
-        raise PghaError(f"The rehearsal cannot use {place}.", said=str(failed)) from failed
+        raise PghaError(f"The trial move cannot use {place}.", said=str(failed)) from failed
     finally:
         shutil.rmtree(place, ignore_errors=True)
 
@@ -153,7 +153,7 @@ def _restore(job: Job, source: Side, old: Side, databases: Sequence[str]) -> Ite
     shared_objects.carry_over(source, old, [], job.own_roles, tablespaces=False)
     restored = []
     for database in databases:
-        job.say(f"{database}: rehearsing the restore")
+        job.say(f"{database}: trying the restore")
         try:
             schema.create_database(source, old, database, database, tablespaces=False)
             schema.Transfer(job.binaries, source, old, database, database, tablespaces=False).run()
@@ -161,7 +161,7 @@ def _restore(job: Job, source: Side, old: Side, databases: Sequence[str]) -> Ite
         except PghaError as failed:
             said = one_line(failed, 1000)
             fix = (
-                f"install a minor release of PostgreSQL on {job.own.name} that is not older than the source's"
+                f"install a minor version of PostgreSQL on {job.own.name} that is not older than the source's"
                 if f'"{COLUMN_VERSION_OPTION}"' in said
                 else "correct that object, or give the inventory the package, setting or locale that it needs"
             )
@@ -210,7 +210,7 @@ def _there_and_back(job: Job, source: Side, old: Side, new: Side) -> Iterator[Ob
         yield from rejected
         return
     say = job.say
-    job = replace(job, own=new, accept=ANYTHING, directories=(), say=lambda text: say(f"rehearsal: {text}"))
+    job = replace(job, own=new, accept=ANYTHING, directories=(), say=lambda text: say(f"trial: {text}"))
     follow.follow(job, old, new)
     switch.switch(job, old, new, switch.compare(job, old, new))
     for database in databases:
@@ -245,5 +245,5 @@ def rehearse(job: Job, source: Side, databases: Sequence[str], *, blocked: bool)
             if not found and not blocked:
                 found += _there_and_back(job, source, old, new)
         except PghaError as failed:
-            found.append(Obstacle(f"the rehearsal has failed: {one_line(failed)}{_worker_errors(place)}"))
+            found.append(Obstacle(f"the trial move has failed: {one_line(failed)}{_worker_errors(place)}"))
     return found

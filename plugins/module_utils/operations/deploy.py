@@ -88,7 +88,7 @@ def _refuse_other_versions(cluster: ClusterState) -> None:
         raise PghaError(
             f"The nodes would run different versions of PostgreSQL: {listing}.",
             expected="the same on all of them: no other version can read the data",
-            next_step="install on the new node the release of Debian that the others have. Another release may have "
+            next_step="install on the new node the version of Debian that the others have. Another version may have "
             "different collations, which corrupts text indexes after a failover. Nothing was changed.",
         )
     for node in cluster.nodes:

@@ -171,7 +171,7 @@ def findings(
     kinds = {host.name: f"{host.platform} ({host.architecture})" for host in hosts if host.node and host.platform}
     if len(set(kinds.values())) > 1:
         listing = ", ".join(f"{kind} on {name}" for name, kind in kinds.items())
-        yield unsafe("platform", f"The nodes need the same release and architecture, but there is {listing}.")
+        yield unsafe("platform", f"The nodes need the same OS version and architecture, but there is {listing}.")
     if exposure.is_new(drbd_exposed_on, (address for found in probed.values() for address in found.drbd)):
         yield unsafe("unencrypted_drbd", f"{exposure.DANGER} Next: {exposure.WAY_OUT}.")
     own = {vip for found in probed.values() for vip in found.own_vips}

@@ -50,4 +50,4 @@ def refuse_operation(cluster: ClusterState, target: str = "") -> None:
             next_step=f"run this on its source, or see docs/guides/standby-cluster.md. {UNCHANGED}",
         )
     if any(node.name.lower() == target.lower() and node.site.phase.forbids_start for node in cluster.nodes):
-        raise PghaError(f"{target} has been released by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
+        raise PghaError(f"{target} has been retired by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")

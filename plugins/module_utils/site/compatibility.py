@@ -170,7 +170,7 @@ def problems(source: Traits, own: Traits, *, accept_collations: bool = False) ->
             # The indexes are scanned on the copy.
             continue
         yield (
-            f"{change}, so text indexes would be corrupt: use the source's release of the distribution; or add -e "
+            f"{change}, so text indexes would be corrupt: use the source's version of the distribution; or add -e "
             "pgha_accept=collation_mismatch, and REINDEX after the promotion"
         )
     for name in sorted(set(source.extensions) - set(own.extensions)):

@@ -131,7 +131,7 @@ class Promotion:
                     # The session is the request, so the shutdown may end it before it has answered.
                     hint = brief(error)
             left = [one.host for one in self.survey.answers() if one.host in hosts and not one.released]
-            return f"{left[0]} has not been released; {hint}" if left else ""
+            return f"{left[0]} has not been retired; {hint}" if left else ""
 
         with contextlib.ExitStack() as requests:
             for link in links.values():

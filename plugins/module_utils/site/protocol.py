@@ -156,7 +156,7 @@ def not_ready(answers: Sequence[Answer], cluster: str) -> str:
 
 def not_released(answers: Sequence[Answer], cluster: str) -> str:
     """Return why a cluster may still acknowledge a commit, now or after a reboot; empty if it cannot (S1)."""
-    kept = (f"{one.host} has not been released" for one in answers if not one.released)
+    kept = (f"{one.host} has not been retired" for one in answers if not one.released)
     return incomplete(answers, cluster) or next(kept, "")
 
 

@@ -37,7 +37,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         elif node.site.phase.forbids_start and (node.site.phase is Phase.RELEASING or not cluster.follows):
             back = f"to keep this cluster the primary one: {play('rebuild_standby', node.name)}"
             action = f"{back}; or, to hand over: run promote_cluster.yml on {source_of(cluster)}"
-            yield Finding(Code.PROMOTION_INCOMPLETE, f"{node.name} has been released by the cluster manager", action)
+            yield Finding(Code.PROMOTION_INCOMPLETE, f"{node.name} has been retired by the cluster manager", action)
         elif cluster.follows and node.unreachable:
             yield Finding(Code.NODE_UNREACHABLE, f"{node.name} is unreachable", f"start {node.name}")
         elif cluster.follows and not node.site.phase.unmanaged:

@@ -130,9 +130,9 @@ def refuse_older_minor(upgrade: Upgrade) -> None:
     known = COLUMN_VERSION_OPTION.encode() in Path(upgrade.new.program("pg_dump")).read_bytes()
     if not known and any(catalogs.everywhere(upgrade.old, catalogs.VERSIONED_COLUMN)):
         raise PghaError(
-            f"This minor release of PostgreSQL {upgrade.new.version} cannot read the columns of the running one, which "
+            f"This minor version of PostgreSQL {upgrade.new.version} cannot read the columns of the running one, which "
             f"have the option {COLUMN_VERSION_OPTION}. The cluster is unchanged.",
-            next_step=f"install a minor release of {upgrade.new.version} that is not older than the running one",
+            next_step=f"install a minor version of {upgrade.new.version} that is not older than the running one",
         )
 
 

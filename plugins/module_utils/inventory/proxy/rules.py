@@ -97,7 +97,7 @@ def _pgpool_users(users: list[dict[str, Any]]) -> Iterator[Problem]:
     """Pgpool-II logs in to PostgreSQL itself, so it needs each password."""
     passwords = {one.get("name"): str(one["password"]) for one in users if one.get("password")}
     if not passwords:
-        yield Problem("pgha_pgpool", "admits only the roles that have a password in pgha_users, and there is none")
+        yield Problem("pgha_pgpool", "accepts only the roles that have a password in pgha_users, and there is none")
     for name, password in passwords.items():
         if password.startswith("SCRAM-SHA-256$") or len(password.encode()) > MAX_PASSWORD_BYTES:
             yield Problem(
@@ -110,7 +110,7 @@ def _needs(values: Mapping[str, Any], proxies: Mapping[str, Any]) -> Iterator[Pr
     if values["service"]:
         yield Problem("pgha_service", "replaces PostgreSQL, so there is nothing for a proxy to lead to")
     if not values["client_networks"]:
-        yield Problem("pgha_client_networks", "is empty, so the proxies would admit no client")
+        yield Problem("pgha_client_networks", "is empty, so the proxies would accept no client")
     if "haproxy" in proxies and not values["health_port"]:
         yield Problem("pgha_health_port", "is 0, and HAProxy routes by the health endpoints")
     if "haproxy" in proxies and size_in_bytes(lag := proxies["haproxy"]["max_lag"]) is None:

@@ -88,7 +88,7 @@ def test_what_only_the_move_itself_shows_is_named():
     with pair_with(*HELPERS, "CREATE STATISTICS s ON (lost(amount)) FROM balance") as pair:
         before = state_of(pair.old)
         said = refusal(pair.follow)
-        assert "the rehearsal has failed" in said and "function public.lost(integer)" in said, said
+        assert "the trial move has failed" in said and "function public.lost(integer)" in said, said
         assert state_of(pair.old) == before
 
 

@@ -67,7 +67,7 @@ def test_a_node_with_another_version_of_postgresql_is_refused() -> None:
     assert "15 of Debian 13 on n1, 15 of Debian 12 on n2" in planned("15 of Debian 13", "15 of Debian 12")["msg"]
     refused = planned("17", "15")
     assert "different versions of PostgreSQL: 17 on n1, 15 on n2" in refused["msg"]
-    assert "release of Debian that the others have" in refused["msg"]
+    assert "version of Debian that the others have" in refused["msg"]
 
 
 def test_binaries_that_cannot_read_the_data_are_refused() -> None:

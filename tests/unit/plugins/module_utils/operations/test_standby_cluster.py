@@ -53,7 +53,7 @@ LOST = node_state("n2", "")
 def test_other_operations_are_refused_on_a_standby_cluster_and_on_a_released_node():
     with pytest.raises(PghaError, match="This is a standby cluster"):
         refuse_operation(cluster(node("n1"), LOST))
-    with pytest.raises(PghaError, match="n2 has been released"):
+    with pytest.raises(PghaError, match="n2 has been retired"):
         refuse_operation(HALF_RELEASED, "n2")
     refuse_operation(HALF_RELEASED, "n1")
 

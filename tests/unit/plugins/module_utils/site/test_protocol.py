@@ -37,9 +37,9 @@ def test_all_nodes_as_released_standbys_are_proof():
         ([node(1), Answer("a2", "timeout")], "a2 does not answer"),
         ([node(1), Answer("a2")], "pgha-site does not run on a2"),
         ([node(1), node(2, cluster="c")], "belongs to the cluster c"),
-        ([node(1), node(2, "ready")], "a2 has not been released"),
-        ([node(1), node(2, "promoting")], "a2 has not been released"),
-        ([node(1, primary=True), node(2)], "a1 has not been released"),
+        ([node(1), node(2, "ready")], "a2 has not been retired"),
+        ([node(1), node(2, "promoting")], "a2 has not been retired"),
+        ([node(1, primary=True), node(2)], "a1 has not been retired"),
     ],
 )
 def test_what_is_no_proof(answers, why):

@@ -84,7 +84,7 @@ def test_valid_inventories(written):
         ({"haproxy": {"port": 1}}, "port: is unknown"),
         ({"haproxy": {"max_lag": "10s"}}, "not an amount of WAL"),
         ({"haproxy": True, "health_port": 0}, "routes by the health endpoints"),
-        ({"haproxy": True, "client_networks": []}, "admit no client"),
+        ({"haproxy": True, "client_networks": []}, "accept no client"),
         ({"group": (), "haproxy": {"write_port": 5432}}, "already used by PostgreSQL"),
         ({"pgpool": {"port": 5000}}, "already used by pgha_haproxy.write_port"),
         ({"pgpool": {"settings": {"failover_command": "promote"}}}, "is managed by the cluster"),
