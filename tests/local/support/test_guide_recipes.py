@@ -77,7 +77,9 @@ def test_a_dump_brings_the_application_and_leaves_what_belongs_to_the_new_cluste
         old.sql("SELECT lo_from_bytea(7000, 'photo')", database="shop")
         before, log = server.sql(own), server.directory / "copy.log"
         names = {"<old write VIP>": old.directory, "runuser -u postgres -- ": "", "/tmp/copy.log": log}
-        server.must("/bin/sh", "-c", guides.example("guides/upgrade.md", "pg_dumpall", names))
+        server.must(
+            "/bin/sh", "-c", guides.example("guides/upgrade.md", "pg_dumpall", names), PATH=f"{server.bin}:/bin"
+        )
     assert server.sql("SELECT encode(lo_get(7000), 'escape')", database="shop") == "photo"
     assert server.sql(own) == before
     assert not re.findall(r'ERROR: +(?!role "\w+" already exists)\S.*', log.read_text())

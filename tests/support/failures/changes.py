@@ -111,7 +111,7 @@ NAMED = {
     "huge pages that are not reserved": _alter("huge_pages = on", "MB of huge pages"),
     "fewer connections than are reserved": _alter("max_connections = 2", "must be less than"),
     "a revocation list that is missing": _alter("ssl_crl_file = 'root.crl'", "revocation list"),
-    "wal_level lowered": _alter("wal_level = minimal", "requires wal_level"),
+    "wal_level lowered": _alter("wal_level = minimal", "WAL streaming"),
     "listen_addresses narrowed": _alter("listen_addresses = localhost", "listen_addresses is localhost", 2),
     "the socket closed to others": _alter(
         "unix_socket_permissions = '0700'", "unix_socket_permissions is 0700", 2, "agent"

@@ -60,7 +60,8 @@ class Node:
         server = self.server
         with server.spawn("pg_ctl", "restart", "-D", server.data, "-l", self.log) as process:
             process.communicate()
-        return process.returncode == 0
+        # Since 17, pg_ctl also succeeds if a standby exits at once.
+        return process.returncode == 0 and (server.data / "postmaster.pid").exists()
 
     @property
     def log(self):
