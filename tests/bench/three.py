@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three nodes under the application's load, beside three of Patroni 4 at its fastest and with quorum commit.
+"""Three nodes under the application's load, beside three of Patroni 4 with quorum commit, at two timings.
 
 The arguments select some of the ROWS; only a run of all is published. PGHA_BENCH_RUNS is the number of runs (3).
 """
@@ -31,7 +31,11 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, w
 from ansible_collections.pgha.cluster.tests.support.servers.provision import on_a_lab
 
 Fault = Callable[[Cluster], contextlib.AbstractContextManager[None]]
-ROWS = {"three": ("`vote`, three nodes", {}), "patroni": ("Patroni 4, fastest", {**FASTEST, "pgha_stack": "patroni"})}
+ROWS = {
+    "three": ("`vote`, three nodes", {}),
+    "patroni": ("Patroni 4, default timing", {"pgha_stack": "patroni"}),
+    "patroni-fastest": ("Patroni 4, fastest timing", {**FASTEST, "pgha_stack": "patroni"}),
+}
 PATRONICTL = "patronictl -c /etc/patroni/config.yml"
 STANDBY_FAULT_SECONDS, THROUGHPUT_SECONDS = 8, 10
 
