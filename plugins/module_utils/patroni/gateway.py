@@ -10,6 +10,7 @@ import http.client
 import json
 import socket
 import ssl
+import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -27,7 +28,7 @@ from .settings import merged
 CONFIG = Path("/etc/pgha/patroni.json")
 VERIFIED = Path("/var/lib/pgha/patroni/verified")
 """Exists while the node's data is the cluster's. Without it, systemd does not start Patroni."""
-QUERY_SECONDS, CHANGE_SECONDS = 2.0, 30.0
+QUERY_SECONDS, CHANGE_SECONDS, REOPEN_SECONDS = 2.0, 30.0, 3.0
 
 
 @dataclass(frozen=True)
@@ -107,9 +108,23 @@ class Gateway:
             return {}
         return dict(body) if status == HTTPStatus.OK else {}
 
+    def request_config(self, patch: Mapping[str, Any] | None = None) -> tuple[int, Any]:
+        """Request ``/config``, and repeat that if the connection is dropped.
+
+        Patroni closes and opens its port when it applies a reload, which it does up to one loop after the signal.
+        """
+        deadline = time.monotonic() + REOPEN_SECONDS
+        while True:
+            try:
+                return self.request("/config", patch=patch)
+            except PghaError as failed:
+                if not isinstance(failed.__cause__, ConnectionError | ssl.SSLEOFError) or time.monotonic() > deadline:
+                    raise
+            time.sleep(0.1)
+
     def configuration(self, patch: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Return the dynamic configuration, after changing the given keys for all members."""
-        status, body = self.request("/config", patch=patch)
+        status, body = self.request_config(patch)
         if status != HTTPStatus.OK:
             raise PghaError(f"Patroni has answered {status} for its dynamic configuration.", said=str(body))
         return dict(body)

@@ -49,7 +49,7 @@ def choose(*, check_mode: bool) -> Result:
             return True
         changed = True
         if not check_mode:
-            gateway.request("/config", patch={"synchronous_mode": value})
+            gateway.request_config({"synchronous_mode": value})
         return check_mode
 
     def late() -> PghaError:
