@@ -1,8 +1,8 @@
 ---
 breaking_changes:
   - >-
-    pgbouncer - session mode is the default on every Debian version, because in transaction mode one client's ``SET`` reaches others, and so one tenant could read
-    another's rows. A deploy is refused while PgBouncer runs in transaction mode without being asked to. Set
+    pgbouncer - session mode is the default on every Debian version, because in transaction mode one client's ``SET`` reaches others, and so one tenant could
+    read another's rows. A deploy is refused while PgBouncer runs in transaction mode without being asked to. Set
     ``pgha_pgbouncer: {settings: {pool_mode: session}}``, with a ``default_pool_size`` (100) that covers your clients; or ``transaction``, if the
     application keeps no state in its session.
   - >-

@@ -17,4 +17,7 @@ bugfixes:
   - With pgBackRest 2.60, one bad page in a backup failed ``restore.yml``, ``recover_data.yml`` and later the expiry of old backups.
   - With pgBackRest 2.53 or later, an unknown option in its configuration blocked backups and restores. It is now a warning.
   - With a PgBouncer that sends a notice to waiting clients, the drill counted their commits as unknown, and did not check them.
+  - >-
+    On PostgreSQL 16 and 17, a standby that had outlasted ``max_slot_wal_keep_size`` could keep its invalidated slot, which retained no WAL.
+    A long clone or the next outage of that standby could then lose the WAL that it needed. The slot is now replaced.
   - Status missed an expiry of old backups that failed within a second after the backup.

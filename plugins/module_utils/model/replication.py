@@ -9,6 +9,8 @@ from dataclasses import dataclass
 
 SLOT_PREFIX = "pgha_"
 """The prefix of the standbys' replication slots."""
+CLONE_NAME = "pgha_clone"
+"""The application_name of a clone's WAL senders."""
 
 
 def slot_name(node: str) -> str:

@@ -216,6 +216,8 @@ class Observer:
                 )
             if ask and self._config.patroni:
                 slots.release_promotion_slots(ask, self._seen, self._view.members)
+            if probe and probe.row and not probe.row.recovering:
+                slots.replace_invalid(probe.link, probe.row, self._config)
         self.ailments.note_poll(probe.row if probe else None)
         if probe and (row := probe.row) and row.recovering:
             self._replay.observe(self._clock(), row.position, row.flushed)

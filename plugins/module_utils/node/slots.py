@@ -4,8 +4,9 @@
 """What the observer does about replication slots.
 
 It keeps logical failover slots usable after a failover, on PostgreSQL 17 and later (docs/adr/failover-slots.md). It
-keeps the slots of our standbys from filling the primary's disk, whatever ``max_slot_wal_keep_size`` allows. And it
-drops the slots that a Patroni member created before its promotion, once Patroni's own slots have taken over.
+keeps the slots of our standbys from filling the primary's disk, whatever ``max_slot_wal_keep_size`` allows, and
+replaces those that are invalid. And it drops the slots that a Patroni member created before its promotion, once
+Patroni's own slots have taken over.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..model.replication import SLOT_PREFIX, slot_name
+from ..model.replication import CLONE_NAME, SLOT_PREFIX, slot_name
 from ..patroni.settings import slot_of
 from ..postgres.local import slots
 from ..postgres.local.link import SqlSession
@@ -44,6 +45,26 @@ SELECT slot_name, active_pid, (pg_current_wal_lsn() - restart_lsn)::bigint FROM 
 WHERE slot_name = ANY (%s::text[]) AND restart_lsn IS NOT NULL
   AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE pid = active_pid AND sync_state IN ('sync', 'quorum'))
 """
+INVALID = """
+SELECT slot_name FROM pg_get_replication_slots()
+WHERE slot_name = ANY (%s::text[]) AND active_pid = ANY (%s::int[])
+  AND wal_status = 'unreserved' AND coalesce(safe_wal_size, 1) > 0
+"""
+"""How 16 and 17 show an invalidated slot in use. A valid one is unreserved only beyond its limit."""
+REPLACE = """
+DO $$ BEGIN
+    PERFORM pg_terminate_backend(active_pid) FROM pg_get_replication_slots()
+    WHERE slot_name = '{name}' AND wal_status = 'unreserved';
+    IF FOUND THEN
+        WHILE EXISTS (SELECT FROM pg_get_replication_slots() WHERE slot_name = '{name}' AND active)
+            AND clock_timestamp() < statement_timestamp() + '300 ms'
+        LOOP PERFORM pg_sleep(0.001); END LOOP;
+        PERFORM pg_drop_replication_slot('{name}');
+        PERFORM pg_create_physical_replication_slot('{name}', true);
+    END IF;
+END $$
+"""
+"""One statement, because the standby reconnects at once."""
 DROP_NAMED = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
 WHERE slot_name = ANY ('{{{names}}}') AND NOT active
@@ -102,10 +123,24 @@ def maintain_failover_slots(
         ask("SELECT pg_reload_conf()")
 
 
+def _ours(row: Row, config: NodeConfig) -> list[str]:
+    named = set(map(slot_of, config.peers)) if config.patroni else set()
+    return [name for name in row.slots if name.startswith(SLOT_PREFIX) or name in named]
+
+
+def replace_invalid(session: SqlSession, row: Row, config: NodeConfig) -> None:
+    """Give a new slot to each standby that streams through an invalidated one, which retains no WAL.
+
+    A clone would not survive the interruption.
+    """
+    senders = [sender.pid for name, sender in row.senders.items() if name != CLONE_NAME]
+    for (name,) in session.ask(INVALID, (_ours(row, config), senders)) if senders else ():
+        session.ask(REPLACE.format(name=name))
+
+
 def make_room(session: SqlSession, row: Row, config: NodeConfig) -> Iterator[str]:
     """Drop each slot that retains more WAL than there is free space, and say so. A checkpoint needs the rest."""
-    named = set(map(slot_of, config.peers)) if config.patroni else set()
-    ours = [name for name in row.slots if name.startswith(SLOT_PREFIX) or name in named]
+    ours = _ours(row, config)
     if len(ours) <= sum(sender.sync_state in ("sync", "quorum") for sender in row.senders.values()):
         return
     free = shutil.disk_usage(Path(config.instance.data_directory, "pg_wal")).free

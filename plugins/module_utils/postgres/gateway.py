@@ -247,7 +247,7 @@ def source(
         identifier, timeline, position = cursor.fetchone()[:3]
         standby = _show(cursor, "in_hot_standby") == "on"
         names = _show(cursor, "synchronous_standby_names")
-        ready = not slot or _slot_keeps_wal(cursor, slot)[1]
+        ready = not slot or _read_slot(cursor, slot)[1] is not None
         version = int(opened.server_version) // 10000
         history = History(int(timeline))
         if int(timeline) > 1:
@@ -319,23 +319,25 @@ def digests(parameters: dict[str, Any], names: list[str], length: int) -> list[s
     return [str(answer) for answer in results if answer is not None]
 
 
-def _slot_keeps_wal(cursor: Any, slot: str) -> tuple[bool, bool]:
-    """Return whether a slot exists, and whether it retains WAL.
-
-    An invalidated slot never retains WAL again, and an unused slot retains none yet.
-    """
+def _read_slot(cursor: Any, slot: str) -> tuple[bool, Position | None]:
+    """Return whether a slot exists, and from where it retains WAL. One that is unused or invalidated retains none."""
     cursor.execute(f'READ_REPLICATION_SLOT "{slot}"')
-    kind, restart_lsn = cursor.fetchone()[:2]
-    return kind is not None, restart_lsn is not None
+    kind, restart_lsn, timeline = cursor.fetchone()
+    return kind is not None, Position(int(timeline), Lsn.parse(restart_lsn)) if restart_lsn else None
 
 
 def ensure_slot(parameters: dict[str, Any], slot: str) -> bool:
     """Ensure a physical slot that retains WAL, recreating one that retains none. Return whether it did not exist."""
     with _replication(parameters) as opened:
         cursor = opened.cursor()
-        exists, keeps_wal = _slot_keeps_wal(cursor, slot)
-        if keeps_wal:
-            return False
+        exists, start = _read_slot(cursor, slot)
+        cursor.execute("IDENTIFY_SYSTEM")
+        end = Lsn.parse(cursor.fetchone()[2])
+    # On 16 and 17, a standby's attempt to stream gives an invalidated slot a position again, but it stays invalid.
+    if start and not missing_wal(parameters, start, 1, end):
+        return False
+    with _replication(parameters) as opened:
+        cursor = opened.cursor()
         if exists:
             cursor.execute(f'DROP_REPLICATION_SLOT "{slot}"')
         # The cluster manager creates a missing slot too.

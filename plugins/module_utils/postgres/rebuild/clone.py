@@ -31,6 +31,7 @@ from typing import Any, TextIO
 from ...common.errors import PghaError
 from ...common.files import sync
 from ...common.runner import Runner, output_of, run
+from ...model.replication import CLONE_NAME
 from ...runtime.records import write_json
 from .. import parse
 from ..conninfo import connection_string
@@ -69,7 +70,7 @@ class CloneOptions:
 def _dbname_option(options: CloneOptions) -> str:
     """Return the --dbname option for pg_basebackup and pg_receivewal."""
     # A distinct name keeps the clone from counting as a synchronous standby. For the same reason plan.py refuses "*".
-    parameters = {**options.connection, "application_name": "pgha_clone", "options": copy_options()}
+    parameters = {**options.connection, "application_name": CLONE_NAME, "options": copy_options()}
     return f"--dbname={connection_string(parameters)}"
 
 

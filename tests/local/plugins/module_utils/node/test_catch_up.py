@@ -71,9 +71,7 @@ def test_a_standby_that_was_down_longer_than_its_slot_lasted_heals(primary):
         busy.follow(node, primary)
         heal(node, primary, ahead_bytes=2 * busy.SEGMENT)
     busy.assert_equal(primary, node)
-    # The slot moves with the standby's feedback, which can arrive after its replay.
-    status = "SELECT wal_status FROM pg_replication_slots"
-    wait_until(lambda: primary.sql(status) == "reserved", 30, "the slot retains the standby's WAL")
+    assert primary.sql("SELECT wal_status FROM pg_replication_slots") == "reserved"
     assert as_owner(service(node, primary).run) == 0
 
 
