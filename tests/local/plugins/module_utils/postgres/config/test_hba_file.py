@@ -66,7 +66,7 @@ def test_a_network_is_read_back(
 
 @given(st.text(st.sampled_from(' #,="\\ab'), min_size=1, max_size=10))
 def test_the_value_of_an_option_is_read_back(server: LocalPostgres, value: str) -> None:
-    entry = {**HOST, "method": "ident", "options": {"map": value}}
+    entry = {**LOCAL, "method": "peer", "options": {"map": value}}
     assert read_back(server, entry, "options") == [([f"map={value}"],)]
 
 
