@@ -65,5 +65,5 @@ def situation_of(status: Mapping[str, Any]) -> Situation:
         obstacle = "PostgreSQL is still shutting down"
     elif not _primary(status) or _heard(status).get("reign") != status["reign"]:
         obstacle = "there is no primary to stream from"
-    doubt = "the primary was promoted by the operator, so only this node may have some acknowledged commits"
+    doubt = "this node or the primary was promoted by the operator, so only this node may have some commits"
     return Situation(needed=True, doubt="" if status.get("may_rejoin") else doubt, obstacle=obstacle)
