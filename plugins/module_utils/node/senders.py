@@ -10,13 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ..model.replication import CLONE_NAME
 from ..postgres.local.link import SqlSession
 from ..postgres.local.poll import Row
 from .config import NodeConfig
 
 PER_NODE = 2
 """A clone takes one for the files and one for the WAL."""
-END_NEWEST = """
+END_NEWEST = f"""
 WITH senders AS (SELECT * FROM pg_stat_activity WHERE backend_type = 'walsender'),
 chosen AS MATERIALIZED (
     SELECT pid, slot_name FROM senders JOIN pg_replication_slots ON active_pid = pid
@@ -25,7 +26,7 @@ chosen AS MATERIALIZED (
                       WHERE sender.pid = senders.pid AND sync_state IN ('sync', 'quorum'))
     ORDER BY backend_start DESC
     LIMIT (SELECT greatest(count(*) + %s - current_setting('max_wal_senders')::int, 0)
-           FROM senders WHERE application_name <> 'pgha_clone'))
+           FROM senders WHERE application_name <> '{CLONE_NAME}'))
 SELECT slot_name::text FROM chosen WHERE pg_terminate_backend(pid)
 """
 """Only a client with a permanent slot, which loses nothing: it continues where it was when it connects again."""
