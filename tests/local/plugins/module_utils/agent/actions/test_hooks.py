@@ -60,24 +60,31 @@ def test_a_failed_hook_is_reported_and_the_next_event_is_delivered(tmp_path: Pat
     assert max(failed).startswith("the alert hook webhook failed: ")
 
 
-def test_a_hanging_hook_does_not_block(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(delivery, "COMMAND_SECONDS", 0.5)
+def test_a_hanging_hook_is_killed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(delivery, "COMMAND_SECONDS", 0.1)
     failed: list[str] = []
-    hangs, ended = tmp_path / "hangs", tmp_path / "ended"
-    ended.touch()
-    body = f"mkdir {hangs} 2>/dev/null && exec sleep 60\necho >> {ended}\n"
+    Alerts(Hooks(command="sleep infinity"), "n1", failed.append)(EVENT)
+    wait_until(lambda: bool(failed), "the program was killed")
+    assert "timed out" in failed[0]
+
+
+def test_events_behind_a_hanging_hook_wait_or_are_dropped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(delivery, "COMMAND_SECONDS", 600)
+    monkeypatch.setattr(hooks, "WAITING", 2)
+    failed: list[str] = []
+    hangs, pipe, out = tmp_path / "hangs", tmp_path / "pipe", tmp_path / "out"
+    os.mkfifo(pipe)
+    out.touch()
+    body = f"mkdir {hangs} 2>/dev/null && cat {pipe}\ncat >> {out}\n"
     alerts = Alerts(Hooks(command=program(tmp_path / "hook", body)), "n1", failed.append)
     alerts(EVENT)
     wait_until(hangs.exists, "the first one hangs")
-    for _number in range(hooks.WAITING + 10):
-        alerts(EVENT)
-    # A blocking call would drop nothing.
-    dropped = sum("dropped" in text for text in failed)
-    assert dropped
-    wait_until(lambda: any("timed out" in text for text in failed), "the program was killed")
-    # Drain the queue, or the thread would still run programs during later tests.
-    handed_on = hooks.WAITING + 10 - dropped
-    wait_until(lambda: len(ended.read_text().splitlines()) == handed_on, "the queued events were delivered")
+    for number in (2, 3, 4):
+        alerts({**EVENT, "number": number})
+    pipe.write_text("")
+    wait_until(lambda: out.read_text().count("\n") == 3, "the queued events were delivered")
+    assert [json.loads(line)["number"] for line in out.read_text().splitlines()] == [1, 2, 3]
+    assert failed == ["2 alerts are already queued for the hook command; this one is dropped"]
 
 
 def test_no_thread_is_started_without_hooks() -> None:
