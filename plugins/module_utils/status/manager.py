@@ -37,6 +37,8 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
     if votes is None or votes.missing <= 0:
         return
     message = f"{votes.present} of {votes.expected} votes are present"
+    if not votes.present:
+        message += ": a server of etcd or ZooKeeper that is up counts only while it is part of a majority"
     # Each absent node accounts for one vote. Any further missing vote is the witness's.
     if witness and votes.missing > absent and not (minority or cluster.capabilities.lease or election):
         command = cluster.advice.check_witness

@@ -223,6 +223,7 @@ def test_an_unfinished_upgrade_is_reported_after_failover_was_resumed() -> None:
     ("view", "words"),
     [
         (crm(votes={"expected": 3, "total": 2}), "2 of 3 votes are present"),
+        (crm(votes={"expected": 3, "total": 0}), "counts only while it is part of a majority"),
         (crm(nodes=[node("n1"), node("n2", standby=True)]), "n2 is in standby"),
         (crm(nodes=[node("n1"), node("n2", maintenance=True)]), "n2 is in maintenance"),
         (crm(fencing=[{"target": "n2", "status": "pending"}]), "fencing of n2 is in progress"),
