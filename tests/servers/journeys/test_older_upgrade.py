@@ -16,17 +16,17 @@ def test_the_release_deploys_and_takes_a_backup(cluster, application):
     upgrades.must_deploy_the_release(cluster, application)
 
 
+def test_an_inherited_transaction_mode_has_to_be_chosen(cluster, setup):
+    if setup.commit == releases.RELEASE_0_2_0:
+        upgrades.must_refuse(cluster, "PgBouncer runs in transaction mode", "deploy")
+        cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
+
+
 def test_other_secrets_and_another_identity_are_refused(cluster, tmp_path):
     upgrades.must_refuse_other_secrets(cluster, tmp_path, "deploy")
     upgrades.must_refuse(cluster, "was deployed with vote", "deploy", pgha_stack="pacemaker")
     upgrades.must_refuse(cluster, "pgha_cluster_name is billing", "deploy", pgha_cluster_name="billing")
     upgrades.must_refuse(cluster, "pgha_backup.encrypt is false", "deploy", pgha_backup={"repository": "host"})
-
-
-def test_an_inherited_transaction_mode_has_to_be_chosen(cluster, setup):
-    if setup.commit == releases.RELEASE_0_2_0:
-        upgrades.must_refuse(cluster, "PgBouncer runs in transaction mode", "deploy")
-        cluster.declare("pooler", {"pgha_pgbouncer": {"settings": {"pool_mode": "transaction"}}})
 
 
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
