@@ -99,13 +99,21 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
     lines += tool.bad_pages(backup)
     if planned.reach.gap:
         lines.append(f"That fails if the target is later than this gap: {planned.reach.gap}.")
-    after = "that is not in the archive now" if target.kind == LATEST else f"after {target}"
-    lines.append(
-        f"DISCARDED: every commit {after}, in all databases."
-        if live or not pgdata.has_data(config.data)
-        else f"DISCARDED: the data that the nodes hold now, and every commit {after}."
-    )
+    lines.append(discarded(target, other_data=not live and pgdata.has_data(config.data)))
     return {"phase": "", "lines": lines}
+
+
+def discarded(target: Target, *, other_data: bool) -> str:
+    """Say what a restore gives up.
+
+    :param other_data: the node has data, but is not the running primary of the database in the repository.
+    """
+    commits = "every commit that is not in the archive now" if target.kind == LATEST else f"every commit after {target}"
+    if target.timeline:
+        commits += f", and every commit on a timeline that does not lead to timeline {target.timeline}"
+    if other_data:
+        return f"DISCARDED: the data that the nodes hold now, and {commits}."
+    return f"DISCARDED: {commits}, in all databases."
 
 
 class EarlierPointError(Exception):

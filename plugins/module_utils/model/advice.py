@@ -91,7 +91,7 @@ AGENT = Advice(
     # A paused pgha-agent would not stop PostgreSQL.
     stop_primary="on the node whose commits you can afford to lose: pgha forget --stop && pgha resume",
     forget_term="pgha forget",
-    clear_fence_failure="repair the fence device: pgha-agent retries automatically",
+    clear_fence_failure="pgha-agent retries automatically",
     restore_vip="on {name}: systemctl restart pgha-agent; if the VIP is still missing: journalctl -u pgha-agent",
     isolation_effect="pgha-agent will not promote it",
 )

@@ -29,7 +29,7 @@ HELP = {
     "why": "explain the role of this node, what the cluster waits for, and the next command",
     "switchover": "make a standby the primary, without losing a commit",
     "failover": "make this node the primary, when the cluster does not do that by itself",
-    "rebuild": "make this node a standby of the primary again; data that only it has is kept aside",
+    "rebuild": "make this node a standby of the primary again; only --how clone is sure to keep its own rows",
     "forget": "give up this node's term and role in pgha-agent, so that another can be the primary; the data is kept",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "events": "list the latest events that this node has recorded",

@@ -80,12 +80,20 @@ def needed(node: NodeState) -> bool:
     return not (node.is_working_standby and node.member.verified)
 
 
-def _plan(node: NodeState, *, clone: bool) -> str:
+def _kept(cluster: ClusterState, *, clone: bool) -> str:
+    if not cluster.capabilities.streaming:
+        return "Blocks that differ from the primary's are overwritten."
+    if clone:
+        return "Its data is kept aside."
+    return "Of commits that only it has, a rewind keeps the WAL but not the rows; a clone keeps its data aside."
+
+
+def _plan(cluster: ClusterState, node: NodeState, *, clone: bool) -> str:
     differing = node.replication.differing_bytes
     if differing and not clone:
         return f"{differing} bytes of the disk of {node.name} differ, and are replaced by the primary's."
     if clone or needed(node):
-        return f"{node.name} becomes a standby again; data that only it has is kept aside."
+        return f"{node.name} becomes a standby again. {_kept(cluster, clone=clone)}"
     return f"{node.name} is already streaming from the primary."
 
 
@@ -121,7 +129,10 @@ def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = 
         )
     return {
         "targets": stopped,
-        "lines": [*(reason.message for reason in verdict.reasons), *(_plan(node, clone=clone) for node in nodes)],
+        "lines": [
+            *(reason.message for reason in verdict.reasons),
+            *(_plan(cluster, node, clone=clone) for node in nodes),
+        ],
     }
 
 

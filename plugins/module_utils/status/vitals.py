@@ -88,9 +88,10 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         Code.FILE_INACCESSIBLE: f"on {node.name}: move it out of the data directory, or give it to postgres",
         Code.OBSERVER_STALE: f"on {node.name}: systemctl restart pgha-observer",
         **dict.fromkeys((Code.DISK_HUNG, Code.DISK_FAILING, Code.NODE_SICK), "repair it: docs/runbooks/sick_node.md"),
-        Code.PROCESS_STOPPED: f"on {node.name}: kill -CONT <pid>",
+        Code.PROCESS_STOPPED: f"on {node.name}: kill -CONT, with the number of that process",
         Code.COMMITS_SLOW: "check the standby's disk, and the replication link for packet loss",
-        Code.PACKETS_LOST: "check the cables and switches of the replication link: ping -f -c 1000 <the other node>",
+        Code.PACKETS_LOST: "check the cables and switches of the replication link: ping -f -c 1000 <address>, "
+        "with the other node's address on that link",
         Code.DISK_NEARLY_FULL: FREE_SPACE,
         Code.KEPT_DATA: FREE_SPACE,
         **dict.fromkeys((Code.TRANSACTION_IDS_LOW, Code.TRANSACTION_IDS_EXHAUSTED), f"on {node.name}: {freeze}"),

@@ -6,6 +6,7 @@
 import contextlib
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.operations.sites import (
     must_be_standby_cluster,
     must_follow,
@@ -73,7 +74,7 @@ def test_production_is_kept_after_the_other_site_was_promoted_behind_a_cut_link(
                 link.callback(server.must, f"ip route del blackhole {address}")
         sites.wait_cut_off()
         other.playbooks.must("promote_cluster", pgha_confirm=other.cluster_name, pgha_accept="source_down,data_loss")
-        other.must_sql(other.primary(), "CREATE TABLE only_test ()")
+        other.must_sql(other.primary(), "CREATE TABLE only_test AS SELECT 'given up'::text")
         production.must_sql(production.primary(), "CREATE TABLE only_production ()")
     for server in (*production.servers(), other.primary()):
         wait_until(lambda s=server: site_of(s).get("diverged"), 120, f"{server.name} has compared the sites")
@@ -96,7 +97,9 @@ def test_production_is_kept_after_the_other_site_was_promoted_behind_a_cut_link(
     must_be_standby_cluster(other)
     for server in other.servers():
         assert other.must_sql(server, TABLES) == "only_production"
-        assert server.must("grep -rl only_test /var/lib/postgresql/*/main.pgha-old-*/base/5")
+        names = {"<time>": "*", "COPY orders": "COPY only_test", " shop": " postgres"}
+        server.must(guides.example("runbooks/rebuild_standby.md", "--single", names))
+        assert server.must("cat /var/lib/postgresql/orders.csv").strip() == "given up"
 
 
 def test_nothing_is_lost_or_damaged(sites):

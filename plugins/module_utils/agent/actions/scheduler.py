@@ -17,6 +17,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
+from ...common.errors import PghaError, one_line
 from ...runtime.records import Flag
 from ..core.model import Action, Decision, FenceStatus, Observation, Postgres, Snapshot
 
@@ -42,6 +43,11 @@ POWER_ON_RETRY_SECONDS = 10.0
 """The minimum interval between attempts to power the peer on, which may be unable to boot."""
 SETTLE_SECONDS = 0.4
 """The time for the monitor to see an action's result. A poll that started earlier would trigger it again."""
+
+
+def _described(error: Exception) -> str:
+    """The type tells something only about an error that we did not raise ourselves."""
+    return one_line(error, 400) if isinstance(error, PghaError) else f"{type(error).__name__}: {error}"
 
 
 class Executor(Protocol):
@@ -193,7 +199,7 @@ class Scheduler:
                 self._executor.execute(decision, observation, one.preempted)
         except Exception as wrong:
             # The loop must learn that the action has finished, whatever the error.
-            error = f"{type(wrong).__name__}: {wrong}"
+            error = _described(wrong)
         with self._power_lock:
             powers_on = fenced is FenceStatus.OFF and not one.preempted.is_set()
             self._powering_on = self._powering_on or powers_on
@@ -246,7 +252,7 @@ class Scheduler:
             self._executor.power_on()
             self._set_power_on_pending(False)
         except Exception as wrong:
-            message = f"{after}: {type(wrong).__name__}: {wrong}"
+            message = f"{after}: {_described(wrong)}"
             self._ended.put((_Running(Action.FENCE, begun), ActionResult(Action.FENCE, self._clock() - begun, message)))
             self._wake()
         finally:

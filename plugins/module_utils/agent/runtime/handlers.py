@@ -204,7 +204,8 @@ class Handlers:
         self._until = self._clock() + (float(seconds) if isinstance(seconds, int | float) else REQUEST_SECONDS)
         self.changed += 1
         number = self._event_log.number
-        self._event_log.log("asked", f"the operator requested a {requested}", alert=True, wanted=requested)
+        what = "failover, and has confirmed that the peer is off" if requested == FAILOVER_PEER_OFF else requested
+        self._event_log.log("asked", f"the operator requested a {what}", alert=True, wanted=requested)
         return {"since": number, "at": self._clock(), "reign": self._engine.record.term}
 
     def _forget(self, request: dict[str, Any]) -> Answer:

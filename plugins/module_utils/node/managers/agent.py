@@ -38,7 +38,9 @@ JOIN_SECONDS = 10.0
 def _agent_errors() -> Iterator[None]:
     try:
         yield
-    except (client.NoResponseError, client.RefusedError, client.DeniedError) as error:
+    except client.NoResponseError as error:
+        raise PghaError(str(error), next_step="unless it runs: systemctl start pgha-agent; then try again") from error
+    except (client.RefusedError, client.DeniedError) as error:
         raise PghaError(str(error)) from error
 
 
@@ -145,7 +147,8 @@ class AgentManager(Manager):
                 raise PghaError(
                     f"The failover was aborted, because the fence device has not confirmed that {peer} is off.",
                     next_step=f"repair that device and run this again. Or, only after you have verified yourself that "
-                    f"{peer} is off, on {self._config.name}: pgha failover --peer-is-off",
+                    f"{peer} is off, on {self._config.name}: pgha failover --peer-is-off; "
+                    f"if you have accepted a loss, with --accept-loss {self._config.name}",
                 )
             raise PghaError("pgha-agent has aborted the failover.", next_step="pgha why")
         report("The promotion has begun, and ends when the received WAL is replayed.")

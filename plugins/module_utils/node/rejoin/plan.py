@@ -81,12 +81,14 @@ def _has_passed(seconds: float, ledger: Ledger, now: float) -> bool:
 
 
 def _for_operator(situation: Situation, mode: str, ledger: Ledger) -> str:
-    if mode == "manual":
-        return "pgha_rejoin is manual"
     if situation.doubt:
-        return situation.doubt
+        return f"{situation.doubt}; {REBUILD}, with -e pgha_rebuild=clone to keep its rows"
+    if mode == "manual":
+        return f"pgha_rejoin is manual; {REBUILD}"
     if ledger.attempts >= len(DELAYS):
-        return f"{ledger.attempts} attempts have failed, the last with: {ledger.message or 'an interruption'}"
+        return (
+            f"{ledger.attempts} attempts have failed, the last with: {ledger.message or 'an interruption'}; {REBUILD}"
+        )
     return ""
 
 
@@ -103,7 +105,7 @@ def decide(
         return decide(replace(situation, doubt=situation.doubt or ledger.reason), mode, Ledger(), now)
 
     def view(state: str, reason: str = "") -> RejoinView:
-        return RejoinView(state, reason, ledger.attempts)
+        return RejoinView(state, reason, ledger.attempts, doubted=bool(situation.doubt))
 
     if running and ledger.outcome == RUNNING:
         return view(RUNNING, ledger.message), False
@@ -115,7 +117,7 @@ def decide(
     if situation.obstacle:
         return view(PENDING, situation.obstacle), False
     if reason := _for_operator(situation, mode, ledger):
-        return RejoinView(WAITING, f"{reason}; {REBUILD}", ledger.attempts, manual=mode == "manual"), False
+        return replace(view(WAITING, reason), manual=mode == "manual" and not situation.doubt), False
     if ledger.outcome == WAITING:
         return view(WAITING, ledger.message), not running and _has_passed(RECHECK_SECONDS, ledger, now)
     delay = DELAYS[max(ledger.attempts, ledger.outcome == FAILED)]

@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
     delivery,
     relation_names,
+    restore,
     selection,
     transactions,
     wal_reader,
@@ -113,3 +114,9 @@ def test_a_number_that_is_no_filenode_has_no_name():
     layout = {"oid": 0, "relname": 4, "relnamespace": 68, "relfilenode": 88, "relpersistence": 114, "relkind": 115}
     wal = b"x" * 200 + (16391).to_bytes(4, "little") + b"x" * 200
     assert relation_names.relation_in(wal, "5/16391", layout, {}) is None
+
+
+@pytest.mark.parametrize("other_data", [False, True])
+def test_a_restore_of_an_earlier_timeline_says_that_it_discards_the_later_ones(other_data):
+    assert "timeline" not in restore.discarded(Target(), other_data=other_data)
+    assert "does not lead to timeline 1" in restore.discarded(Target(timeline=1), other_data=other_data)

@@ -22,7 +22,8 @@ def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
 def test_the_old_primary_is_rebuilt() -> None:
     result = check("n1", {"postgres": {"role": "none"}, "attributes": {"postgresql-status": "STOP"}})
     assert result["targets"] == ["n1"]
-    assert "n1 becomes a standby again; data that only it has is kept aside." in result["lines"]
+    assert "a rewind keeps the WAL but not the rows" in result["lines"][-1]
+    assert check("n1", {"postgres": {"role": "none"}}, how="clone")["lines"][-1].endswith("Its data is kept aside.")
 
 
 def test_a_standby_in_service_is_left_alone() -> None:

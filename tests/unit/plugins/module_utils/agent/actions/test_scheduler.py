@@ -25,6 +25,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Snapshot,
     StateRecord,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import Flag
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import wait_until
 
@@ -307,6 +308,13 @@ def test_only_a_heartbeat_after_the_power_off_invalidates_it() -> None:
     bench.scheduler.peer_responded()
     bench.scheduler.ended()
     assert bench.fenced() == FenceStatus.NOT_REQUESTED.value
+
+
+def test_a_failure_quotes_the_fence_device() -> None:
+    bench = Bench()
+    bench.executor.error = PghaError("The fencing failed.", said="fence-n1: Unable to\nlog in")
+    bench.begin(Action.FENCE)
+    assert bench.release(Action.FENCE)[0].error == "The fencing failed. fence-n1: Unable to log in"
 
 
 def test_a_failure_is_reported_and_retried_after_a_delay() -> None:

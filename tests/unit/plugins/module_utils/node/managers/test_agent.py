@@ -40,4 +40,5 @@ def test_a_failover_that_the_fence_device_holds_up_names_the_next_step(monkeypat
     monkeypatch.setattr(manager, "_track", lambda *_, **__: False)
     with pytest.raises(PghaError, match="has not confirmed that n2 is off") as aborted:
         manager.force_promote(print)
-    assert aborted.value.next_step.endswith("on n1: pgha failover --peer-is-off")
+    assert "on n1: pgha failover --peer-is-off" in aborted.value.next_step
+    assert aborted.value.next_step.endswith("--accept-loss n1")

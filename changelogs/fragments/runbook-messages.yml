@@ -1,0 +1,7 @@
+---
+bugfixes:
+  - >-
+    For a former primary that may have commits which no other node has, the status advises ``rebuild_standby`` with ``pgha_rebuild=clone``, which keeps
+    their rows. It advised a rewind, whose plan said that the data was kept although only the WAL is.
+  - restore - with ``pgha_restore_timeline``, the plan says that the commits of later timelines are discarded.
+  - pgha-agent - a failed fencing or start is logged with the error of the device or the program.
