@@ -39,7 +39,7 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ansible import constants, context
@@ -67,10 +67,7 @@ def as_text(message: Any) -> str:
 
 
 def error_text(result: Mapping[str, Any]) -> str:
-    """Return why a task failed. For a loop, that is why its items failed."""
-    items = [item for item in result.get("results") or () if isinstance(item, Mapping) and item.get("failed")]
-    if items:
-        return "\n".join(dict.fromkeys(error_text(item) for item in items))
+    """Return why a task or an item of its loop failed."""
     text = as_text(result.get("msg") or result.get("censored") or "The task failed.").strip()
     details = [result.get(key) for key in ("stderr", "module_stderr")]
     if not any(details):
@@ -103,11 +100,15 @@ def on_hosts(hosts: Iterable[str]) -> str:
 
 @dataclass
 class Running:
-    """A task that a host has started; the times are those of the monotonic clock."""
+    """A task that a host has started; the times are those of the monotonic clock.
+
+    :ivar item_errors: why the items of its loop have failed. The task's own result does not say which those are.
+    """
 
     task: str
     started: float
     reported: float
+    item_errors: list[str] = field(default_factory=list)
 
 
 class Summary:
@@ -244,13 +245,20 @@ class Summary:
             for host in included_file._hosts:
                 self._running.pop(host.get_name(), None)
 
+    def v2_runner_item_on_failed(self, result: Any) -> None:
+        """Note the error of one item."""
+        if running := self._running.get(result.host.get_name()):
+            running.item_errors.append(error_text(result.result))
+
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Note an error."""
         self._show_phase()
+        running = self._running.get(result.host.get_name())
+        text = "\n".join(dict.fromkeys(running.item_errors if running else ())) or error_text(result.result)
         host = self._end(result)
         if not ignore_errors:
             errors = self._rescued if has_rescue(result.task) else self._errors
-            errors.setdefault((task_name(result.task), error_text(result.result)), []).append(host)
+            errors.setdefault((task_name(result.task), text), []).append(host)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """Report a host once, however many tasks try it."""

@@ -89,6 +89,12 @@ def test_an_error_appears_once_with_its_cause(play):
     assert "No start" not in done.stdout
 
 
+def test_a_loop_says_why_its_items_failed(play):
+    task = {"name": "Check", "assert": {"that": "item == 1", "fail_msg": "bad {{ item }}"}, "loop": [1, 2, 3, 2]}
+    done = play([{"hosts": "all", "tasks": [task]}])
+    assert done.stderr.splitlines()[:-1] == ["ERROR in 'Check' (n1, n2):", "  bad 2", "  bad 3"]
+
+
 def test_long_work_reports_progress_warnings_are_shown_and_a_failure_under_no_log_shows_no_secret(play):
     tasks = [
         {"name": "Clone", "command": "sleep 1"},
@@ -107,7 +113,6 @@ def test_long_work_reports_progress_warnings_are_shown_and_a_failure_under_no_lo
         ({"msg": "non-zero return code", "stderr": "no space\n", "stdout": "x"}, "non-zero return code\nno space"),
         ({"msg": "failed: no space", "stderr": "no space"}, "failed: no space"),
         ({"msg": "Assertion failed", "assertion": "a == b"}, "Assertion failed\na == b"),
-        ({"msg": "One or more items failed", "results": [{"msg": "ok"}, *[{"failed": True, "msg": "x"}] * 2]}, "x"),
     ],
 )
 def test_error_text(result, text):
