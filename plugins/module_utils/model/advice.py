@@ -73,7 +73,8 @@ PACEMAKER = Advice(
     resume="crm maintenance off",
     confirm_off="on another node: stonith_admin --confirm {name}",
     confirm_off_without_device="on another node: stonith_admin --confirm {name}",
-    stop_primary="on the node whose commits you can afford to lose: crm node standby <its name>",
+    stop_primary="on the node whose commits you can afford to lose: crm node standby <its name>; "
+    "in maintenance mode that stops nothing, so see docs/runbooks/two_primaries.md",
     clear_fence_failure="stonith_admin --history {name} --cleanup",
     check_witness="systemctl status corosync-qnetd; and on each database node: systemctl start corosync-qdevice",
     restore_vip="crm resource cleanup {kind}-address",

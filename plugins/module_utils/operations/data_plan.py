@@ -190,6 +190,16 @@ def _refuse_another_primary(nodes: Sequence[NodeData], verified: Sequence[NodeDa
             )
 
 
+def _refuse_two_primaries(verified: Sequence[NodeData]) -> None:
+    """A cluster manager that the deploy starts or resumes would stop one of them, without asking which."""
+    if len(primaries := [node.name for node in verified if node.role is Role.PRIMARY]) > 1:
+        raise PghaError(
+            f"{' and '.join(primaries)} accept writes at the same time.",
+            expected="one primary at most",
+            next_step="decide which node to keep: docs/runbooks/two_primaries.md. Nothing was changed.",
+        )
+
+
 def _why_ahead(one: NodeData, other: NodeData) -> str:
     """Return why the other node may hold commits that the first lacks; empty if it cannot."""
     if other.role is Role.NOT_ANSWERING:
@@ -283,6 +293,7 @@ def data_plan(nodes: Sequence[NodeData], primary: str) -> list[Step]:
     if verified := [node for node in nodes if node.verified]:
         _refuse_missing_data(verified)
         _refuse_another_primary(nodes, verified)
+        _refuse_two_primaries(verified)
         return [_later_step(node) for node in nodes]
     first = _first_step(nodes, primary)
     reason = f"is cloned from {first.node}"

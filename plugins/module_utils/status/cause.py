@@ -36,5 +36,8 @@ def _rank(finding: Finding) -> int:
 
 def cause_of(findings: Sequence[Finding]) -> Finding | None:
     """Return the finding of a cluster without writes whose action comes first."""
-    advised = (one for one in findings if one.action and one.severity is not Severity.WARNING)
+    advised = [one for one in findings if one.action and one.severity is not Severity.WARNING]
+    if any(one.code is Code.NO_QUORUM for one in advised):
+        # No node is fenced without quorum, so a repair of the fence device would change nothing.
+        advised = [one for one in advised if one.code is not Code.NODE_LOST_UNFENCED]
     return min(advised, key=_rank, default=None)

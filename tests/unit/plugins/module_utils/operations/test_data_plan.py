@@ -121,6 +121,7 @@ def test_actions(situation: str, servers: list[NodeData], actions: list[str]) ->
             [found("n1", A, True), holds("n2", "primary")],
             "n2 accepts writes, but the cluster has verified the data of n1 only",
         ),
+        ([replace(holds(name, "primary"), verified=True) for name in ("n1", "n2")], "n1 and n2 accept writes"),
         ([found("n1", A, True), holds("n2", "stopped", timeline=2)], "n2 was the last primary, but the cluster"),
         ([disk("n1", False), replace(found("n2"), on_disk=False)], "n1 holds PostgreSQL data on a local disk"),
         ([replace(holds("n1", "primary"), conflicts=("port",)), found("n2")], "ALTER SYSTEM RESET port;"),

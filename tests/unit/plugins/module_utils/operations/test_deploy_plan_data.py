@@ -44,7 +44,7 @@ def test_a_setting_below_what_the_data_was_written_with_is_accepted() -> None:
     def planned(wanted: object, role: str = "primary") -> dict[str, Any]:
         postgres = {"role": role, "system_identifier": "1", "control": {"settings": {"max_connections": 200}}}
         known = {"postgres": postgres, "attributes": {"pgha-data": "ready"}, "settings": {"max_connections": wanted}}
-        servers = [{"name": name, **known} for name in ("n1", "n2")]
+        servers = [{"name": "n1", **known}, {"name": "n2", **known, "postgres": postgres | {"role": "standby"}}]
         return run_call("operations.deploy.plan_data", {"primary": "n1", "servers": reported(servers)})
 
     assert planned("200")["actions"] == {"n1": "keep", "n2": "keep"}

@@ -66,6 +66,13 @@ def test_the_plan_of_a_failover_names_the_way_past_a_failed_fence_device(fenced)
     assert "pgha failover --peer-is-off" in plan["lines"][0]
 
 
+def test_a_lost_quorum_comes_before_the_fence_device():
+    view = crm(nodes=[node("n1", online=False, unclean=True), node("n2")], with_quorum=False)
+    report = status([gone("n1"), standby("n2", view)], EXPECTED)
+    assert "node_lost_unfenced" in [one["code"] for one in report["findings"]]
+    assert report.lines[1].startswith("Cause: the reachable nodes have no quorum")
+
+
 def test_maintenance_mode_comes_before_the_missing_primary_and_a_working_cluster_has_no_cause():
     view = crm(properties={"maintenance-mode": "true"})
     assert status([standby("n1", view), standby("n2", view)], EXPECTED).lines[2] == "Next: crm maintenance off"
