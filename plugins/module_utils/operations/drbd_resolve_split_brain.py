@@ -49,7 +49,11 @@ def victim_verdict(cluster: ClusterState, victim: str) -> Verdict:
         reasons.append(safe("parted", compared.as_victim(disks[victim].copy)))
     if victim in disks and disks[victim].active:
         reasons.append(
-            unsafe("in_service", f"{victim} runs the service on its disk. Name the other node, or stop the service.")
+            unsafe(
+                "in_service",
+                f"{victim} runs the service on its disk. If its writes are the ones to discard, first move the "
+                "service: docs/runbooks/split_brain.md.",
+            )
         )
     return judge(reasons)
 

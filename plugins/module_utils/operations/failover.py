@@ -24,7 +24,7 @@ from ..ocf.attributes import LATEST
 from ..stacks.registry import read_cluster
 from .reasons import SEE_STATUS, no_such_node
 
-LOSS_ACCEPTED, NODE_DOWN = "loss_accepted", "node_down"
+MAY_LOSE_COMMITS, LOSS_ACCEPTED, NODE_DOWN = "may_lose_commits", "loss_accepted", "node_down"
 
 
 def _may_become_writable(cluster: ClusterState, node: NodeState) -> bool:
@@ -87,7 +87,7 @@ def _lost_seconds(target: NodeState, ahead: NodeState | None) -> str:
 def _loss(target: NodeState, accepted: str, message: str, advice: str) -> Reason:
     if accepted == target.name:
         return safe(LOSS_ACCEPTED, f"{message} That was accepted.")
-    return unsafe("may_lose_commits", f"{message} {advice}")
+    return unsafe(MAY_LOSE_COMMITS, f"{message} {advice}")
 
 
 def _by_wal(target: NodeState, mine: Copy, others: Sequence[NodeState], accepted: str) -> Reason | None:
@@ -210,10 +210,12 @@ def plan_failover(
         if any(reason.code == NODE_DOWN for reason in verdict.reasons):
             vouch = "--peer-is-off" if on_node else f"-e pgha_accept={NODE_DOWN}"
             first += f". Bring the unreachable nodes back; or, only after you have powered them off, add: {vouch}"
+        if any(reason.code == MAY_LOSE_COMMITS for reason in verdict.reasons):
+            first += f". Only if the missing commits cannot be recovered, add: {option}{target}"
         raise PghaError(
             "The failover is refused: " + (reasons.replace("-e pgha_target=", "run this on ") if on_node else reasons),
             expected="no other node that could accept a write, and a target with every acknowledged commit",
-            next_step=f"{first}. Only if the missing commits cannot be recovered, add: {option}{target or '<node>'}",
+            next_step=first,
         )
     lossy = any(reason.code == LOSS_ACCEPTED for reason in verdict.reasons)
     lines = [reason.message for reason in verdict.reasons]

@@ -39,6 +39,7 @@ def test_a_loss_is_refused_until_it_is_accepted_by_name() -> None:
     assert refused["failed"] is True
     assert "may lack acknowledged commits" in refused["msg"]
     assert "-e pgha_accept_loss=n2" in refused["msg"]
+    assert "pgha_accept_loss" not in check("n3")["msg"]
     accepted = check("n2", accept_loss="n2")
     assert (accepted["lines"][-1], accepted["may_lose_commits"]) == ("n2 becomes primary.", True)
 
@@ -49,5 +50,5 @@ def test_only_the_operators_word_replaces_the_proof_that_an_unreachable_peer_is_
     cluster = read_cluster(reported([own, {"name": "n2", "member": "unclean"}]))
     with pytest.raises(PghaError, match="not confirmed to be off") as refused:
         plan_failover(cluster, "n1", "", on_node=True)
-    assert refused.value.next_step.endswith("--accept-loss n1")
+    assert refused.value.next_step == "pgha why", "n1 lacks no commit, so a loss is not offered"
     assert "you have verified" in plan_failover(cluster, "n1", "", peer_is_off=True)["lines"][0]
