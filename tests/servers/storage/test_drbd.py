@@ -7,6 +7,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support import guides
 from ansible_collections.pgha.cluster.tests.support.clients.client import SHOP
 from ansible_collections.pgha.cluster.tests.support.failures.disks import (
     FaultyDisk,
@@ -86,14 +87,9 @@ def test_a_resyncing_disk_does_not_take_over(clients: Cluster) -> None:
 def query_the_copy(server: Server, *asked: str) -> list[str]:
     """Start PostgreSQL on the saved disk image exactly as the runbook does, and return the result of each query."""
     rows = "/var/lib/postgresql/given-up"
-    server.must(
-        f"""disk=$(losetup --find --show --read-only $(ls -t /var/lib/pgha-copies/split-brain-*.img | head -1))
-        mount -t ext4 -o ro,noload $disk /mnt && cp -a /mnt/main {rows} && umount /mnt && losetup --detach $disk
-        cd {rows} && rm -f postmaster.pid && touch postgresql.conf && echo "local all all peer" >pg_hba.conf
-        runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl start -w -D {rows} \\
-            -o "-p 5999 -k /tmp -c listen_addresses=" -l /tmp/given-up.log""",
-        timeout=120,
-    )
+    image = server.must("ls -t /var/lib/pgha-copies/split-brain-*.img | head -1").strip()
+    names = {"/var/lib/pgha-copies/split-brain-<time>.img": image, "<database>": f"{SHOP} -c 'SELECT 1'"}
+    server.must(guides.example("runbooks/split_brain.md", "losetup", names), timeout=120)
     try:
         ask = f"cd / && runuser -u postgres -- psql -XAtqh /tmp -p 5999 {SHOP}"
         return [server.must(f'{ask} -c "{sql}"') for sql in asked]
