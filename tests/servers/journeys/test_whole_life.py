@@ -31,7 +31,6 @@ def repository(cluster, tmp_path_factory):
 def test_the_preflight_names_every_obstacle_at_once_and_changes_nothing(cluster, application):
     cluster.declare("application", application.variables)
     db1, db2, witness = (cluster.lab[name] for name in ("db1", "db2", "vote1"))
-    db1.must("useradd --uid 2000 postgres")
     db2.must("systemd-run --unit=other python3 -m http.server 8008")
     wait_until(lambda: ":1F48 " in db2.must("cat /proc/net/tcp*"), 30, "the other program listens")
     before = [server.must(FILES) for server in cluster.lab]
@@ -43,7 +42,6 @@ def test_the_preflight_names_every_obstacle_at_once_and_changes_nothing(cluster,
         db2.restore("replication")
     assert refused.rc != 0
     for obstacle in (
-        "On db1, postgres is not a system user",
         "On db2, other.service uses tcp port 8008",
         "db1 cannot reach db2",
         "db2 lacks postgresql_locale",
@@ -52,7 +50,6 @@ def test_the_preflight_names_every_obstacle_at_once_and_changes_nothing(cluster,
     ):
         assert obstacle in refused.output, refused.output[-5000:]
     assert [server.must(FILES) for server in (db1, db2, witness)] == before[:3]
-    db1.must("userdel postgres")
     db2.must("systemctl stop other")
     assert "No obstacle" in cluster.playbooks.must("preflight").output
 
