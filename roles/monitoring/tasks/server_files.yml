@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the controller, or on the Prometheus server.
 - name: Load the list of exporters
-  ansible.builtin.include_vars: debian.yml
+  ansible.builtin.include_vars: "{{ role_path | dirname }}/common/vars/debian.yml"
 
 - name: Create the directory
   ansible.builtin.file:  # noqa: risky-file-permissions - an existing directory keeps its mode

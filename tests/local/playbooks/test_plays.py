@@ -126,3 +126,11 @@ def test_a_misspelt_variable_is_refused_in_group_vars_too(tmp_path: Path) -> Non
     more = tmp_path / "more.yml"
     more.write_text(yaml.safe_dump({"pgha_database": {"vars": {"pgha_replicaton_mode": "strict"}}}))
     assert "Unknown variable pgha_replicaton_mode" in output("deploy", further=(more,))
+
+
+def test_the_monitoring_configuration_is_written_without_reaching_a_host(tmp_path: Path) -> None:
+    playbooks = Playbooks(PROJECT / "inventories/lab_pacemaker", {**UNREACHABLE, "lab_fence_password": "secret"})
+    playbooks.must("monitoring_config", pgha_output_directory=str(tmp_path), pgha_monitoring=True)
+    (scraped,) = yaml.safe_load((tmp_path / "prometheus-demo.yml").read_text())["scrape_configs"]
+    jobs = {target["labels"]["job"] for target in scraped["static_configs"]}
+    assert jobs == {"pgha", "pgha-node", "pgha-postgres", "pgha-hacluster"}
