@@ -159,3 +159,15 @@ def test_no_include_of_a_role_depends_on_the_host() -> None:
         if key != "apply" and not is_the_same_everywhere(str(target), task)
     ]
     assert not found
+
+
+def test_each_variable_file_that_a_role_names_exists() -> None:
+    """Ansible looks for it only when it gets there, which may be in no run of CI."""
+    named = [
+        (path.parents[1], name.replace("{{ role_path | dirname }}", str(house.ROOT / "roles")))
+        for path in (house.ROOT / "roles").glob("*/tasks/*.yml")
+        for task in house.mappings(house.load(path))
+        if isinstance(name := task.get("ansible.builtin.include_vars"), str)
+    ]
+    files = [role / "vars" / name for role, name in named if "{{" not in name]
+    assert files and [path for path in files if not path.is_file()] == []
