@@ -40,7 +40,7 @@ from ..node.rejoin.ledger import LedgerFile
 from ..node.rejoin.run import replace_data
 from ..node.state.service import PostgresProbe
 from ..node.state.snapshot import PRIMARY, STANDBY
-from ..operations.rebuild_standby import How
+from ..operations.rebuild_standby import FULL_COPIES, How
 from ..postgres import gateway, pgdata
 from ..postgres.contents import subscriptions
 from ..postgres.pooler import checkpoints
@@ -108,7 +108,8 @@ def take_over(manager: Manager, switchover: Switchover) -> Iterator[PghaError | 
 class Rebuild:
     """How a node gets the primary's data.
 
-    :ivar how: ``cheapest`` keeps or rewinds the data where that is provably safe.
+    :ivar how: ``cheapest`` keeps or rewinds the data where that is provably safe. ``rewind`` also undoes commits that
+        only this node may have.
     :ivar max_rate: the limit of a clone in kB/s; None for that of the last deploy.
     :ivar after_restore: the old data is replaced although it may look valid, or belong to another cluster.
     """
@@ -118,11 +119,21 @@ class Rebuild:
     after_restore: bool = False
 
 
-def _copy_options(node: NodeConfig, manager: Manager, request: Rebuild) -> dict[str, Any]:
+def _doubt(node: NodeConfig, manager: Manager) -> str:
+    """Return why only this node may have some acknowledged commits. Patroni rewinds by its own rules."""
+    if node.patroni:
+        return ""
+    try:
+        return LedgerFile().held_doubt() or manager.read(resuming=True)[1].doubt
+    except PghaError:
+        return "the cluster manager has not said whether only this node has some commits"
+
+
+def _copy_options(node: NodeConfig, manager: Manager, request: Rebuild, doubt: str) -> dict[str, Any]:
     options = {name: option.get("default") for name, option in standby.ARGUMENTS.items()}
     options |= node.standby_of(manager.wait_for_primary() if node.follows_by_name else "")
-    options |= {"rewind": True, "replace_foreign": request.after_restore}
-    options["force"] = request.how != "cheapest" or request.after_restore
+    options |= {"rewind": request.how == "rewind" or not doubt, "replace_foreign": request.after_restore}
+    options["force"] = request.how in FULL_COPIES or request.after_restore
     if request.max_rate is not None:
         options["max_rate"] = request.max_rate
     return options
@@ -148,16 +159,23 @@ def _drop_clone_slot(node: NodeConfig, options: dict[str, Any]) -> None:
             raise
 
 
+def _explained(copied: Mapping[str, Any], options: Mapping[str, Any], doubt: str) -> list[str]:
+    lines = [f"{copied['decision']}: {copied['reason']}"]
+    if copied["decision"] == "clone" and not (options["force"] or options["rewind"]):
+        lines.append(f"It is not rewound, because {doubt}. To discard their rows, choose the method rewind.")
+    return lines
+
+
 def plan_rebuild(node: NodeConfig, manager: Manager, request: Rebuild) -> list[str]:
     """Return what :func:`rebuild` would do with the data, and why."""
     if not node.streaming:
         return []
-    options = _copy_options(node, manager, request)
+    doubt = _doubt(node, manager)
+    options = _copy_options(node, manager, request, doubt)
     if pgdata.postmaster_pid(node.instance.data):
         then = "clone: a new clone was requested" if options["force"] else "Its data then decides the method."
         return ["PostgreSQL is stopped first.", then]
-    plan = as_owner(_copy, node, options, request, print, True)
-    return [f"{plan['decision']}: {plan['reason']}"]
+    return _explained(as_owner(_copy, node, options, request, print, True), options, doubt)
 
 
 def _has_rejoined(node: NodeConfig, manager: Manager) -> bool:
@@ -178,14 +196,15 @@ def rebuild(node: NodeConfig, manager: Manager, request: Rebuild, report: Report
         wait_for_standby(node, manager)
         return
     with exclusive(node):
-        LedgerFile().hold()
-        options = _copy_options(node, manager, request)
+        doubt = _doubt(node, manager)
+        LedgerFile().hold(doubt)
+        options = _copy_options(node, manager, request, doubt)
         if not options["force"] and _has_rejoined(node, manager):
             copied = {"decision": "keep", "reason": "it has rejoined by itself meanwhile"}
         else:
             copy = functools.partial(as_owner, _copy, node, options, request, report, False)
             copied = replace_data(manager, copy, automatic=False)
-    for line in (f"{copied['decision']}: {copied['reason']}", *copied.get("warnings", ())):
+    for line in (*_explained(copied, options, doubt), *copied.get("warnings", ())):
         report(line)
     wait_for_standby(node, manager)
     if node.patroni:

@@ -786,7 +786,8 @@ _RUN = {
         spellings.keyword,
         default="cheapest",
         choices={
-            "cheapest": "Reuse the existing data where possible, for example with `pg_rewind`.",
+            "cheapest": "Keep or rewind the data where possible, but clone a node that alone may have some commits.",
+            "rewind": "Also rewind such a node. Of those commits, that keeps the WAL but not the rows.",
             "clone": "Copy all data from the primary.",
             "backup": "Restore the latest backup, and fetch only the files that differ from the existing data.",
         },

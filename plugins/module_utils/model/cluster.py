@@ -87,12 +87,10 @@ class Rejoin:
     """The automatic rejoin of a former primary.
 
     :ivar text: how far it is, or why it needs the operator.
-    :ivar doubted: the node may have acknowledged commits that the primary lacks.
     """
 
     needs_operator: bool
     text: str
-    doubted: bool = False
 
 
 @dataclass(frozen=True)

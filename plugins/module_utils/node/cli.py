@@ -29,7 +29,7 @@ HELP = {
     "why": "explain the role of this node, what the cluster waits for, and the next command",
     "switchover": "make a standby the primary, without losing a commit",
     "failover": "make this node the primary, when the cluster does not do that by itself",
-    "rebuild": "make this node a standby of the primary again; only --how clone is sure to keep its own rows",
+    "rebuild": "make this node a standby of the primary again",
     "forget": "give up this node's term and role in pgha-agent, so that another can be the primary; the data is kept",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "events": "list the latest events that this node has recorded",
@@ -85,9 +85,9 @@ def parser() -> argparse.ArgumentParser:
     )
     commands["rebuild"].add_argument(
         "--how",
-        choices=("cheapest", "clone", "backup"),
+        choices=("cheapest", "rewind", "clone", "backup"),
         default="cheapest",
-        help="rewind if that is safe, copy all data from the primary, or restore it from the backup repository",
+        help="rewind unless that may undo a commit, rewind even then, copy the primary, or restore a backup",
     )
     commands["forget"].add_argument("--stop", action="store_true", help="also if it is a running primary, which stops")
     for name in ("switchover", "failover", "rebuild"):

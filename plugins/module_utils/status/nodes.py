@@ -106,12 +106,6 @@ def _stopped_for_unknown_cause(node: NodeState) -> Finding:
     return Finding(Code.SERVICE_STOPPED, f"{node.service.unit or 'PostgreSQL'} is not running on {node.name}")
 
 
-def _rebuild(cluster: ClusterState, node: NodeState) -> str:
-    """A rewind would keep only the WAL of the commits that no other node has. A clone keeps their rows."""
-    keep_rows = " -e pgha_rebuild=clone" if node.rejoin and node.rejoin.doubted else ""
-    return cluster.config.play("rebuild_standby", node.name) + keep_rows
-
-
 def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
     config, member, name = cluster.config, node.member, node.name
     if Evidence.STORAGE in cluster.uncollected and not member.hold_reason:
@@ -121,7 +115,7 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
         return Finding(
             Code.NODE_WITHOUT_DATA, f"{name} has no data", f"{config.play('deploy')} clones it from the primary"
         )
-    rebuild = _rebuild(cluster, node) if cluster.primaries and node.role is not Role.DISK_DOWN else ""
+    rebuild = config.play("rebuild_standby", name) if cluster.primaries and node.role is not Role.DISK_DOWN else ""
     failover = _failover(cluster, node)
     if member.lockout is not Lockout.NONE:
         return _locked_out(cluster, node, failover or rebuild)
@@ -159,7 +153,7 @@ def _not_serving(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
         yield Finding(Code.REJOIN_WAITING, f"{message} ({rejoin.text})", cluster.config.play("deploy"))
         return
     if rejoin and not rejoin.needs_operator:
-        action = f"{RECHECK}; or, if it persists: {_rebuild(cluster, node)}"
+        action = f"{RECHECK}; or, if it persists: {cluster.config.play('rebuild_standby', node.name)}"
         yield Finding(Code.REJOIN_IN_PROGRESS, f"{node.name} is rejoining by itself ({rejoin.text})", action)
     elif node.role is not Role.DISK_NOT_SEEN:
         yield _diagnose(cluster, node)

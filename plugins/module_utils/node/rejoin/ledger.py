@@ -49,11 +49,19 @@ class LedgerFile:
             return False
         return True
 
-    def hold(self) -> None:
-        """Wait for a run that is in progress, and prevent another until the node works again."""
+    def hold(self, doubt: str = "") -> None:
+        """Wait for a run that is in progress, and prevent another until the node works again.
+
+        :param doubt: why only this node may have some commits. The cluster manager forgets that when the node leaves.
+        """
         if self._path.parent.is_dir():
             with self.locked():
-                self.write(0, HELD)
+                self.write(0, HELD, doubt)
+
+    def held_doubt(self) -> str:
+        """Return the doubt that :meth:`hold` has stored."""
+        ledger = self.read()
+        return ledger.message if isinstance(ledger, Ledger) and ledger.outcome == HELD else ""
 
     def clear(self) -> None:
         """Forget the attempts, unless a run is in progress."""

@@ -82,7 +82,7 @@ def _has_passed(seconds: float, ledger: Ledger, now: float) -> bool:
 
 def _for_operator(situation: Situation, mode: str, ledger: Ledger) -> str:
     if situation.doubt:
-        return f"{situation.doubt}; {REBUILD}, with -e pgha_rebuild=clone to keep its rows"
+        return f"{situation.doubt}; {REBUILD}, which keeps its data aside"
     if mode == "manual":
         return f"pgha_rejoin is manual; {REBUILD}"
     if ledger.attempts >= len(DELAYS):
@@ -105,7 +105,7 @@ def decide(
         return decide(replace(situation, doubt=situation.doubt or ledger.reason), mode, Ledger(), now)
 
     def view(state: str, reason: str = "") -> RejoinView:
-        return RejoinView(state, reason, ledger.attempts, doubted=bool(situation.doubt))
+        return RejoinView(state, reason, ledger.attempts)
 
     if running and ledger.outcome == RUNNING:
         return view(RUNNING, ledger.message), False

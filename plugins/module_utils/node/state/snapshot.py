@@ -101,14 +101,12 @@ class RejoinView:
     """The state of the automatic rejoin; :mod:`.rejoin.plan` defines the values.
 
     :ivar manual: it waits only because ``pgha_rejoin`` is ``manual``.
-    :ivar doubted: the node may have acknowledged commits that the primary lacks.
     """
 
     state: str = "idle"
     reason: str = ""
     attempts: int = 0
     manual: bool = False
-    doubted: bool = False
 
 
 @dataclass(frozen=True)

@@ -35,9 +35,9 @@ _ROLES = {PRIMARY: Role.PRIMARY, STANDBY: Role.STANDBY, STOPPED: Role.STOPPED}
 def rejoin_of(view: RejoinView) -> Rejoin | None:
     """Return the automatic rejoin in the terms of the model; None if it is neither under way nor waiting."""
     if view.state == plan.WAITING:
-        return Rejoin(needs_operator=True, text=view.reason, doubted=view.doubted)
+        return Rejoin(needs_operator=True, text=view.reason)
     if view.state in (plan.PENDING, plan.RUNNING, plan.FAILED):
-        return Rejoin(needs_operator=False, text=f"{view.state}, {view.reason}", doubted=view.doubted)
+        return Rejoin(needs_operator=False, text=f"{view.state}, {view.reason}")
     return None
 
 

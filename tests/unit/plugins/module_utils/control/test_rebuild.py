@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rebuild looks at the node again before it stops anything. The journeys run the rebuild."""
+"""A rebuild looks at the node again before it stops anything, and keeps its rows. The journeys run the rebuild."""
 
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.control import operations
 from ansible_collections.pgha.cluster.plugins.module_utils.control.operations import Rebuild
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Admission
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
+from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.plan import Situation
 from ansible_collections.pgha.cluster.tests.support.fakes import node_states
 from ansible_collections.pgha.cluster.tests.support.fakes.node_states import STANDBY, with_manager, with_service
 
@@ -19,6 +23,43 @@ def admitted(admission):
 
 
 REJOINED = admitted(Admission.VERIFIED)
+LOSS = "a loss was accepted"
+
+
+class Node:
+    """Stands in for the cluster manager, and records what the copy was asked for."""
+
+    state, doubt, left, options = admitted(Admission.NONE), "", False, None
+
+    def read(self, **_how):
+        return self.state.manager, Situation(doubt=self.doubt)
+
+    def leave(self, **_how):
+        self.left, self.doubt = True, ""
+
+    def join(self):
+        pass
+
+    def copy(self, _function, _node, options, *_rest):
+        self.options = options
+        return {"decision": "clone", "reason": ""}
+
+    def rebuild(self, wanted):
+        lines = []
+        operations.rebuild(NodeConfig("demo", "n2", ""), self, wanted, lines.append)
+        return lines
+
+
+@pytest.fixture
+def node(monkeypatch, tmp_path):
+    node = Node()
+    probe = SimpleNamespace(read=lambda _nodes: node.state.service, close=lambda: None)
+    monkeypatch.setattr(operations, "LOCK", tmp_path / "lock")
+    monkeypatch.setattr(operations, "LedgerFile", lambda: LedgerFile(tmp_path))
+    monkeypatch.setattr(operations, "PostgresProbe", lambda _node: probe)
+    monkeypatch.setattr(operations, "as_owner", node.copy)
+    monkeypatch.setattr(operations, "wait_for_standby", lambda _node, _manager: None)
+    return node
 
 
 @pytest.mark.parametrize(
@@ -32,16 +73,31 @@ REJOINED = admitted(Admission.VERIFIED)
         (admitted(Admission.NONE), Rebuild(), True),
     ],
 )
-def test_a_node_that_has_rejoined_meanwhile_keeps_its_clients(state, wanted, stopped, monkeypatch, tmp_path):
-    left = []
-    probe = SimpleNamespace(read=lambda _nodes: state.service, close=lambda: None)
-    manager = SimpleNamespace(
-        read=lambda: (state.manager, None), leave=lambda **how: left.append(how), join=lambda: None
-    )
-    monkeypatch.setattr(operations, "LOCK", tmp_path / "lock")
-    monkeypatch.setattr(operations.LedgerFile, "hold", lambda _self: None)
-    monkeypatch.setattr(operations, "PostgresProbe", lambda _node: probe)
-    monkeypatch.setattr(operations, "as_owner", lambda *_arguments: {"decision": "clone", "reason": ""})
-    monkeypatch.setattr(operations, "wait_for_standby", lambda _node, _manager: None)
-    operations.rebuild(NodeConfig("demo", "n2", ""), manager, wanted, print)
-    assert bool(left) == stopped
+def test_a_node_that_has_rejoined_meanwhile_keeps_its_clients(state, wanted, stopped, node):
+    node.state = state
+    node.rebuild(wanted)
+    assert node.left == stopped
+
+
+@pytest.mark.parametrize(
+    ("doubt", "how", "rewinds"), [("", "cheapest", True), (LOSS, "cheapest", False), (LOSS, "rewind", True)]
+)
+def test_commits_that_only_this_node_may_have_are_rewound_only_on_request(doubt, how, rewinds, node):
+    node.doubt = doubt
+    lines = node.rebuild(Rebuild(how=how))
+    assert (node.options["rewind"], node.options["force"]) == (rewinds, False)
+    assert any(LOSS in line for line in lines) != rewinds
+
+
+def test_the_doubt_outlasts_an_interrupted_rebuild(node):
+    node.doubt = LOSS
+    node.rebuild(Rebuild())
+    assert not node.doubt, "the cluster manager has forgotten it"
+    node.rebuild(Rebuild())
+    assert not node.options["rewind"]
+
+
+def test_a_node_is_not_rewound_if_its_cluster_manager_does_not_answer(node, monkeypatch):
+    monkeypatch.setattr(node, "read", Mock(side_effect=PghaError("pgha-agent does not answer.")))
+    node.rebuild(Rebuild())
+    assert not node.options["rewind"]
