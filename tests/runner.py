@@ -166,7 +166,9 @@ def default_jobs(turn: int, rotating: str | None = None) -> list[Job]:
     :param turn: selects the pair, and the set-up in rotation unless that is named.
     """
     rotating = rotating or ROTATION[turn % len(ROTATION)]
-    short = [job_of(name, whole=False) for name in (PAIRS[turn % len(PAIRS)], EVERY_RUN) if name != rotating]
+    # A set-up with two labs takes as long as two jobs.
+    pair = () if SETUPS[rotating].second else (PAIRS[turn % len(PAIRS)],)
+    short = [job_of(name, whole=False) for name in (*pair, EVERY_RUN) if name != rotating]
     return [job_of(CHECKS, whole=False), job_of(rotating), *short]
 
 

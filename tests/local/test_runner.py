@@ -41,12 +41,17 @@ def test_a_job_that_the_time_limit_ends_has_failed_whatever_an_earlier_run_left(
     assert reason in said and said.endswith("0 passed, 1 failed")
 
 
-def test_each_run_has_three_nodes_and_any_four_in_a_row_have_every_streaming_stack():
-    runs = [{job.name: job.argv for job in runner.default_jobs(turn)} for turn in range(len(runner.ROTATION) + 3)]
-    for turn, whole in enumerate(runner.ROTATION):
+def test_each_run_has_three_nodes_and_any_eight_in_a_row_have_every_streaming_stack():
+    cycle = runner.ROTATION * len(runner.PAIRS)
+    runs = [{job.name: job.argv for job in runner.default_jobs(turn)} for turn in range(len(cycle) + 7)]
+    for turn, whole in enumerate(cycle):
         assert runs[turn].keys() >= {"checks", "three", whole}
         assert whole in runner.SETUPS and f"setup(name='{whole}')" in runs[turn][whole]
-        assert set().union(*runs[turn : turn + 4]) >= {"pacemaker", "vote", "keepalived", "patroni"}
+        assert set().union(*runs[turn : turn + 8]) >= {"pacemaker", "vote", "keepalived", "patroni"}
+
+
+def test_a_set_up_with_two_labs_takes_the_place_of_the_pair():
+    assert [job.name for job in runner.default_jobs(0, "sites_mixed")] == ["checks", "sites_mixed", "three"]
 
 
 def test_each_supported_version_has_a_job():
