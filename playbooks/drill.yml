@@ -98,7 +98,7 @@
         call: site.calls.rehearse
         with:
           hold: "{{ pgha_config.drill_hold }}"
-          force: "{{ pgha_config.rebuild in ['clone', 'backup'] }}"
+          force: "{{ pgha_config.rebuild != 'cheapest' }}"
           accept: "{{ pgha_config.accept }}"
       register: __pgha_drill_site
 

@@ -102,20 +102,27 @@ def _plan(settings: Settings, judge: Callable[[ClusterState], dict[str, Any]]) -
             _print(reason)
         cluster = cluster_of(settings, survey.facts)
     refuse_operation(cluster, settings.name)
-    plan = judge(cluster)
-    for line in plan["lines"]:
-        _print(line)
-    return plan
+    return judge(cluster)
 
 
 def _confirmed(options: argparse.Namespace, question: str, plan: Callable[[], dict[str, Any]]) -> dict[str, Any]:
     """Return the plan to act on. The answer may take hours, so everything is checked again after it."""
+    shown: list[str] = []
+
+    def planned() -> dict[str, Any]:
+        result = plan()
+        if result["lines"] != shown:
+            shown[:] = result["lines"]
+            for line in shown:
+                _print(line)
+        return result
+
     if not options.yes and not options.check:
         _require_terminal(options.verb)
-        if (first := plan()).get("targets") == []:
+        if (first := planned()).get("targets") == []:
             return first
         _confirm(question)
-    return plan()
+    return planned()
 
 
 def _follow(task: Callable[[str], dict[str, Any]]) -> None:
@@ -163,5 +170,6 @@ def rebuild(options: argparse.Namespace, settings: Settings) -> None:
 
     question = f"Rebuild {settings.name} as a standby of {settings.expected['cluster']}?"
     if _confirmed(options, question, lambda: _plan(settings, judge))["targets"]:
-        _follow(lambda token: tasks.rebuild(token, options.check, Rebuild(options.how)))
+        request = Rebuild(options.how, data_loss=bool(options.accept))
+        _follow(lambda token: tasks.rebuild(token, options.check, request))
         _print(UNCHANGED if options.check else f"{settings.name} is a standby that can take over.")

@@ -40,7 +40,7 @@ from ..node.rejoin.ledger import LedgerFile
 from ..node.rejoin.run import replace_data
 from ..node.state.service import PostgresProbe
 from ..node.state.snapshot import PRIMARY, STANDBY
-from ..operations.rebuild_standby import FULL_COPIES, How
+from ..operations.rebuild_standby import How
 from ..postgres import gateway, pgdata
 from ..postgres.contents import subscriptions
 from ..postgres.pooler import checkpoints
@@ -108,15 +108,16 @@ def take_over(manager: Manager, switchover: Switchover) -> Iterator[PghaError | 
 class Rebuild:
     """How a node gets the primary's data.
 
-    :ivar how: ``cheapest`` keeps or rewinds the data where that is provably safe. ``rewind`` also undoes commits that
-        only this node may have.
+    :ivar how: ``cheapest`` keeps or rewinds the data where that is provably safe.
     :ivar max_rate: the limit of a clone in kB/s; None for that of the last deploy.
     :ivar after_restore: the old data is replaced although it may look valid, or belong to another cluster.
+    :ivar data_loss: it may be rewound although only it may have some commits. That keeps their WAL, but not their rows.
     """
 
     how: How = "cheapest"
     max_rate: int | None = None
     after_restore: bool = False
+    data_loss: bool = False
 
 
 def _doubt(node: NodeConfig, manager: Manager) -> str:
@@ -132,8 +133,8 @@ def _doubt(node: NodeConfig, manager: Manager) -> str:
 def _copy_options(node: NodeConfig, manager: Manager, request: Rebuild, doubt: str) -> dict[str, Any]:
     options = {name: option.get("default") for name, option in standby.ARGUMENTS.items()}
     options |= node.standby_of(manager.wait_for_primary() if node.follows_by_name else "")
-    options |= {"rewind": request.how == "rewind" or not doubt, "replace_foreign": request.after_restore}
-    options["force"] = request.how in FULL_COPIES or request.after_restore
+    options |= {"rewind": request.data_loss or not doubt, "replace_foreign": request.after_restore}
+    options["force"] = request.how != "cheapest" or request.after_restore
     if request.max_rate is not None:
         options["max_rate"] = request.max_rate
     return options
@@ -162,7 +163,7 @@ def _drop_clone_slot(node: NodeConfig, options: dict[str, Any]) -> None:
 def _explained(copied: Mapping[str, Any], options: Mapping[str, Any], doubt: str) -> list[str]:
     lines = [f"{copied['decision']}: {copied['reason']}"]
     if copied["decision"] == "clone" and not (options["force"] or options["rewind"]):
-        lines.append(f"It is not rewound, because {doubt}. To discard their rows, choose the method rewind.")
+        lines.append(f"It is not rewound, because {doubt}. Accept data_loss if you do not need their rows.")
     return lines
 
 

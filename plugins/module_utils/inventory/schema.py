@@ -723,8 +723,8 @@ _RUN = {
             "rehearsal_failed": "A switchover or restart proceeds although a node may not come back.",
             "proxy_outage": "The only proxy host reboots.",
             "data_loss": "The latest commits may be lost: in a drill in `async` mode, when a standby cluster is "
-            "promoted without its source, when a diverged site is rewound and not moved aside, or when a stopped "
-            "`drbd` cluster is removed.",
+            "promoted without its source, when a diverged node or site is rewound and not moved aside, or when a "
+            "stopped `drbd` cluster is removed.",
             "source_down": "The source of a standby cluster is down, and stays down during the promotion.",
             "node_down": "The unreachable nodes are powered off: in a failover on `vote` with three or more nodes, or "
             "in a standby cluster. There it also gives up a broken one.",
@@ -786,8 +786,7 @@ _RUN = {
         spellings.keyword,
         default="cheapest",
         choices={
-            "cheapest": "Keep or rewind the data where possible, but clone a node that alone may have some commits.",
-            "rewind": "Also rewind such a node. Of those commits, that keeps the WAL but not the rows.",
+            "cheapest": "Reuse the existing data where possible, for example with `pg_rewind`.",
             "clone": "Copy all data from the primary.",
             "backup": "Restore the latest backup, and fetch only the files that differ from the existing data.",
         },

@@ -85,9 +85,12 @@ def parser() -> argparse.ArgumentParser:
     )
     commands["rebuild"].add_argument(
         "--how",
-        choices=("cheapest", "rewind", "clone", "backup"),
+        choices=("cheapest", "clone", "backup"),
         default="cheapest",
-        help="rewind unless that may undo a commit, rewind even then, copy the primary, or restore a backup",
+        help="rewind if that is safe, copy all data from the primary, or restore it from the backup repository",
+    )
+    commands["rebuild"].add_argument(
+        "--accept", choices=("data_loss",), help="rewind although only this node may have some commits"
     )
     commands["forget"].add_argument("--stop", action="store_true", help="also if it is a running primary, which stops")
     for name in ("switchover", "failover", "rebuild"):

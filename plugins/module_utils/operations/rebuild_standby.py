@@ -22,8 +22,7 @@ from ..stacks.registry import read_cluster
 from .reasons import NAME_TARGET, knows_standby_clusters, last_standby, no_such_node
 from .standby_cluster import to_rebuild
 
-How = Literal["cheapest", "rewind", "clone", "backup"]
-FULL_COPIES = ("clone", "backup")
+How = Literal["cheapest", "clone", "backup"]
 
 
 def _never_deployed(node: NodeState) -> bool:
@@ -81,22 +80,22 @@ def needed(node: NodeState) -> bool:
     return not (node.is_working_standby and node.member.verified)
 
 
-def _kept(cluster: ClusterState, how: str) -> str:
+def _kept(cluster: ClusterState, *, clone: bool) -> str:
     if not cluster.capabilities.streaming:
         return "Blocks that differ from the primary's are overwritten."
-    if how in FULL_COPIES:
+    if clone:
         return "Its data is kept aside."
-    if how == "rewind" or cluster.capabilities.lease:
-        return "Of commits that only it has, a rewind keeps the WAL but not the rows."
-    return "If only it may have some acknowledged commits, it is cloned, and its data is kept aside."
+    if cluster.capabilities.lease:
+        return "Of commits that only it has, a rewind keeps the WAL but not the rows; a clone keeps its data aside."
+    return "If only it may have some commits, it is cloned and its data is kept aside, unless data_loss is accepted."
 
 
-def _plan(cluster: ClusterState, node: NodeState, how: str) -> str:
-    differing, clone = node.replication.differing_bytes, how in FULL_COPIES
+def _plan(cluster: ClusterState, node: NodeState, *, clone: bool) -> str:
+    differing = node.replication.differing_bytes
     if differing and not clone:
         return f"{differing} bytes of the disk of {node.name} differ, and are replaced by the primary's."
     if clone or needed(node):
-        return f"{node.name} becomes a standby again. {_kept(cluster, how)}"
+        return f"{node.name} becomes a standby again. {_kept(cluster, clone=clone)}"
     return f"{node.name} is already streaming from the primary."
 
 
@@ -105,7 +104,7 @@ def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = 
 
     :raises PghaError: it is refused.
     """
-    clone = how in FULL_COPIES
+    clone = how != "cheapest"
     if cluster.follows:
         targets = to_rebuild(cluster, target)
         lines = [f"{name} follows the source again; data that only it has is kept aside." for name in targets]
@@ -134,7 +133,7 @@ def plan_rebuild(cluster: ClusterState, target: str, how: str, next_step: str = 
         "targets": stopped,
         "lines": [
             *(reason.message for reason in verdict.reasons),
-            *(_plan(cluster, node, how) for node in nodes),
+            *(_plan(cluster, node, clone=clone) for node in nodes),
         ],
     }
 

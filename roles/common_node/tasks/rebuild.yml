@@ -9,6 +9,7 @@
         how: "{{ pgha_config.rebuild }}"
         max_rate: "{{ pgha_config.clone_max_rate }}"
         after_restore: "{{ pgha_replace_data | default(false) }}"
+        data_loss: "{{ 'data_loss' in pgha_config.accept }}"
       limits: "{{ pgha_limits }}"
   register: __common_node_rebuilt
 

@@ -6,7 +6,7 @@
     call: site.calls.follow
     with:
       rebuild: "{{ __common_site_rebuild | default(false) }}"
-      force: "{{ pgha_config.rebuild in ['clone', 'backup'] }}"
+      force: "{{ pgha_config.rebuild != 'cheapest' }}"
       accept: "{{ pgha_config.accept }}"
   register: __common_site_copy
 

@@ -225,7 +225,7 @@ def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> N
     must_wait(old, "the primary was promoted by the operator")
     kept = copies(old)
     must_stay(lambda: copies(old) == kept and clients.roles()[old.name] == "", 10, "its data is untouched")
-    asked = clients.playbooks.must("rebuild_standby", "--check", pgha_target=old.name, pgha_rebuild="rewind")
+    asked = clients.playbooks.must("rebuild_standby", "--check", pgha_target=old.name, pgha_accept="data_loss")
     assert asked.decision == "(rewind)", asked.output[-3000:]
     assert clients.recover() == [f"rebuild_standby {old.name} (clone)"]
     old.must(f"grep -rqa alone- {data_directory(old)}.pgha-old-*/base {data_directory(old)}.pgha-old-*/pg_wal/")

@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.control import operations
+from ansible_collections.pgha.cluster.plugins.module_utils.control import commands, operations
 from ansible_collections.pgha.cluster.plugins.module_utils.control.operations import Rebuild
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Admission
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
@@ -80,11 +80,11 @@ def test_a_node_that_has_rejoined_meanwhile_keeps_its_clients(state, wanted, sto
 
 
 @pytest.mark.parametrize(
-    ("doubt", "how", "rewinds"), [("", "cheapest", True), (LOSS, "cheapest", False), (LOSS, "rewind", True)]
+    ("doubt", "accepted", "rewinds"), [("", False, True), (LOSS, False, False), (LOSS, True, True)]
 )
-def test_commits_that_only_this_node_may_have_are_rewound_only_on_request(doubt, how, rewinds, node):
+def test_commits_that_only_this_node_may_have_are_rewound_only_on_request(doubt, accepted, rewinds, node):
     node.doubt = doubt
-    lines = node.rebuild(Rebuild(how=how))
+    lines = node.rebuild(Rebuild(data_loss=accepted))
     assert (node.options["rewind"], node.options["force"]) == (rewinds, False)
     assert any(LOSS in line for line in lines) != rewinds
 
@@ -101,3 +101,12 @@ def test_a_node_is_not_rewound_if_its_cluster_manager_does_not_answer(node, monk
     monkeypatch.setattr(node, "read", Mock(side_effect=PghaError("pgha-agent does not answer.")))
     node.rebuild(Rebuild())
     assert not node.options["rewind"]
+
+
+@pytest.mark.parametrize(("again", "printed"), [("rewind", "rewind\n"), ("clone", "rewind\nclone\n")])
+def test_after_the_confirmation_the_plan_is_shown_again_only_if_it_has_changed(again, printed, monkeypatch, capsys):
+    monkeypatch.setattr(commands, "_require_terminal", lambda _verb: None)
+    monkeypatch.setattr(commands, "_confirm", lambda _question: None)
+    plans = Mock(side_effect=[{"lines": ["rewind"]}, {"lines": [again]}])
+    commands._confirmed(SimpleNamespace(yes=False, check=False, verb="rebuild"), "Rebuild?", plans)
+    assert capsys.readouterr().out == printed

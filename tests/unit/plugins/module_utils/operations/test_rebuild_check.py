@@ -22,8 +22,7 @@ def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
 def test_the_old_primary_is_rebuilt() -> None:
     result = check("n1", {"postgres": {"role": "none"}, "attributes": {"postgresql-status": "STOP"}})
     assert result["targets"] == ["n1"]
-    assert "it is cloned, and its data is kept aside" in result["lines"][-1]
-    assert "but not the rows" in check("n1", {"postgres": {"role": "none"}}, how="rewind")["lines"][-1]
+    assert "it is cloned and its data is kept aside" in result["lines"][-1]
     assert check("n1", {"postgres": {"role": "none"}}, how="clone")["lines"][-1].endswith("Its data is kept aside.")
 
 
