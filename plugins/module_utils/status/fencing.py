@@ -73,6 +73,11 @@ def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -
     if not confirm:
         return action
     command = confirm.format(name=name, primary=primary.name if primary else "")
+    if (node := cluster.node(name)) and node.reached:
+        return (
+            f"{name} has answered, so it is not off. If it has just booted, check again. Otherwise {action} "
+            f"Or power {name} off, and only then, {command}"
+        )
     return f"{action} Or, only after you have verified yourself that {name} is off, {command}"
 
 

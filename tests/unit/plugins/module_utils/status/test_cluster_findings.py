@@ -105,6 +105,12 @@ def test_a_lost_node_without_fencing_blocks_nothing_but_is_reported() -> None:
     assert mentions(report, "stonith_admin --confirm n1")
 
 
+def test_a_lost_node_that_has_answered_must_be_powered_off_before_it_is_confirmed() -> None:
+    view = crm(nodes=[node("n1", online=False, unclean=True), node("n2")])
+    assert mentions(status([stopped("n1", view), standby("n2", view)], EXPECTED), "n1 has answered, so it is not off")
+    assert not mentions(status([gone("n1"), standby("n2", view)], EXPECTED), "has answered")
+
+
 def test_postgresql_s_own_role_overrides_the_cluster_manager_s() -> None:
     view = crm(promoted=["n1"])
     report = status([stopped("n1", view), standby("n2", view)], EXPECTED)
