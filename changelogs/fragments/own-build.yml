@@ -1,7 +1,8 @@
 ---
-minor_changes:
+major_changes:
   - With ``postgresql_prefix``, the cluster runs your own build of PostgreSQL, and no server or client package is installed. Backups, minor updates and
     the major upgrade work as with the packages.
+minor_changes:
   - The deploy adopts a server that was started with ``pg_ctl`` and has its configuration in the data directory. It moves that configuration to
     ``/etc/postgresql``. For an own build, ``remove_cluster.yml`` moves it back.
 security_fixes:
