@@ -111,7 +111,7 @@ def test_stale_knowledge_is_503(cluster: Cluster) -> None:
     primary = cluster.primary()
     primary.must("systemctl kill --kill-whom=main --signal STOP pgha-observer")
     try:
-        wait_until(lambda: codes(primary) == [503] * 6 + [200], 15, "every check fails")
+        wait_until(lambda: codes(primary) == [503] * 6 + [403], 15, "every check fails")
         assert "pgha_state_fresh 0" in health.metrics(primary)
         assert primary.ssh("pgha check").rc == 3
     finally:
