@@ -36,4 +36,4 @@ def test_a_fence_agent_with_unknown_packages_is_refused_before_anything_is_insta
     refused = cluster.playbooks.run("deploy", pgha_fence_devices=[device])
     assert refused.rc != 0
     assert "Name the packages of fence_ilo2" in refused.output, refused.output[-3000:]
-    assert "TASK [pgha.cluster.host : Install packages" not in refused.output
+    assert "TASK [pgha.cluster.host : Install the packages" not in refused.output
