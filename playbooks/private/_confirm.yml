@@ -9,7 +9,7 @@
   vars_files: [../vars/cluster.yml]
   vars_prompt:
     - name: pgha_confirm
-      prompt: Type the name of the cluster to proceed
+      prompt: Type the name of this inventory's cluster to proceed
       private: false
   tasks:
     - name: Check the confirmation

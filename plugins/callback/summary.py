@@ -279,8 +279,11 @@ class Summary:
         self._finished.set()
         self._flush()
         elapsed = duration(time.monotonic() - self._started)
-        changes = ", ".join(f"{count} on {host}" for host, count in sorted(self._changes.items())) or "none"
-        changes = f"Changes{' that a real run would make' if context.CLIARGS.get('check') else ''}: {changes}."
+        counts = ", ".join(f"{count} on {host}" for host, count in sorted(self._changes.items()))
+        changes = f"Changes: {counts or 'none'}."
+        if context.CLIARGS.get("check"):
+            # An operation prints its plan and skips its tasks, so no count does not mean that it would change nothing.
+            changes = f"Changes that a real run would make: {counts}." if counts else "Nothing was changed."
         if failed := [host for host in stats.processed if stats.failures.get(host) or stats.dark.get(host)]:
             text = f"FAILED after {elapsed}{on_hosts(failed)}. {changes} For details, run again with -v."
             self._display.display(text, color=constants.COLOR_ERROR, stderr=True)

@@ -85,7 +85,8 @@ def action(cluster: ClusterState, node: NodeState, code: Code) -> str:
     if code is Code.SOURCE_NOT_STREAMING and node.site.phase is not Phase.FOLLOWING:
         return rebuild
     return {
-        Code.SOURCE_NOT_STREAMING: f"if {source} is lost: docs/runbooks/site_lost.md; or, if it is up: {rebuild}",
+        Code.SOURCE_NOT_STREAMING: f"if {source} is lost: docs/runbooks/site_lost.md; "
+        f"or, if {node.name} can connect to it: {rebuild}",
         Code.STANDBY_CLUSTER_LAGGING: f"check the bandwidth to {source}, and the load on {node.name}",
         Code.TEST_COPY_HELD: f"to end the drill: {cluster.config.play('drill')}",
     }.get(code, "")

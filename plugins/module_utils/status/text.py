@@ -14,6 +14,7 @@ from ..model.config import Mode
 from ..model.findings import actions, problems, warnings
 from ..model.replica import ReplicaView
 from ..model.replication import Replica
+from ..model.site import Phase
 from . import backups, site
 from .fencing import check_of
 from .report import Health, Status
@@ -35,8 +36,10 @@ def headline(status: Status) -> str:
     """Return the verdict in one line."""
     cluster, primary = status.cluster, status.primary
     summary, redundancy = SUMMARIES[status.health], "redundant" if status.redundant else "NOT REDUNDANT"
-    if cluster.follows:
-        summary = f"standby cluster of {site.source_of(cluster)}, which accepts no writes"
+    if cluster.follows and all(node.site.phase is Phase.SUPERSEDED for node in cluster.nodes):
+        summary = f"stopped, because {site.source_of(cluster)} has been promoted"
+    elif cluster.follows:
+        summary = f"read-only standby cluster of {site.source_of(cluster)}"
     elif primary and status.health is Health.OK and primary.vitals.move_view.follows:
         summary = f"read-only logical copy of {primary.vitals.move_view.peer}"
     elif primary and status.health is Health.DOWN:

@@ -121,3 +121,8 @@ def test_error_text(result, text):
 
 def test_duration():
     assert [duration(seconds) for seconds in (0.2, 59.6, 125)] == ["0 s", "1 min 0 s", "2 min 5 s"]
+
+
+def test_check_mode_does_not_claim_that_a_skipped_operation_would_change_nothing(play):
+    done = play([{"hosts": "n1", "tasks": [{"command": "/bin/true"}]}], "--check")
+    assert done.stdout.endswith("Nothing was changed.\n")

@@ -126,7 +126,12 @@ def test_the_status_shows_the_lag():
     report, lines = as_json(status), "\n".join(text.lines(status))
     assert (report["state"], report["redundant"], report["primary"]) == ("ok", True, None)
     assert (report["servers"][0]["lag_bytes"], site.as_json(FOLLOWING)["nodes"]["n2"]["lag_seconds"]) == (2048, 1.5)
-    assert "standby cluster of a" in lines and ", 1.5 s" in lines and "NOT ASSIGNED" not in lines
+    assert "read-only standby cluster of a" in lines and ", 1.5 s" in lines and "NOT ASSIGNED" not in lines
+
+
+def test_the_headline_of_a_superseded_site_says_why_it_is_stopped():
+    stopped = tuple(node(name, "superseded", "stopped", contained=True) for name in ("n1", "n2"))
+    assert "stopped, because a has been promoted" in text.headline(assess(replace(FOLLOWING, nodes=stopped)))
 
 
 @pytest.mark.parametrize(
