@@ -122,7 +122,7 @@ class Rebuild:
 
 def _doubt(node: NodeConfig, manager: Manager) -> str:
     """Return why only this node may have some acknowledged commits. Patroni rewinds by its own rules."""
-    if node.patroni:
+    if node.patroni or not pgdata.has_data(node.instance.data):
         return ""
     try:
         return LedgerFile().held_doubt() or manager.read(resuming=True)[1].doubt

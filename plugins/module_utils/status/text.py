@@ -14,7 +14,7 @@ from ..model.config import Mode
 from ..model.findings import actions, problems, warnings
 from ..model.replica import ReplicaView
 from ..model.replication import Replica
-from ..model.site import Phase
+from ..runtime.site_state import Phase
 from . import backups, site
 from .fencing import check_of
 from .report import Health, Status

@@ -57,6 +57,7 @@ def node(monkeypatch, tmp_path):
     monkeypatch.setattr(operations, "LOCK", tmp_path / "lock")
     monkeypatch.setattr(operations, "LedgerFile", lambda: LedgerFile(tmp_path))
     monkeypatch.setattr(operations, "PostgresProbe", lambda _node: probe)
+    monkeypatch.setattr(operations.pgdata, "has_data", lambda _directory: True)
     monkeypatch.setattr(operations, "as_owner", node.copy)
     monkeypatch.setattr(operations, "wait_for_standby", lambda _node, _manager: None)
     return node
@@ -87,6 +88,12 @@ def test_commits_that_only_this_node_may_have_are_rewound_only_on_request(doubt,
     lines = node.rebuild(Rebuild(data_loss=accepted))
     assert (node.options["rewind"], node.options["force"]) == (rewinds, False)
     assert any(LOSS in line for line in lines) != rewinds
+
+
+def test_a_node_without_data_has_no_commits_to_keep(node, monkeypatch):
+    node.doubt = LOSS
+    monkeypatch.setattr(operations.pgdata, "has_data", lambda _directory: False)
+    assert node.rebuild(Rebuild()) == ["clone: "]
 
 
 def test_the_doubt_outlasts_an_interrupted_rebuild(node):
