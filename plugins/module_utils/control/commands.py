@@ -107,22 +107,19 @@ def _plan(settings: Settings, judge: Callable[[ClusterState], dict[str, Any]]) -
 
 def _confirmed(options: argparse.Namespace, question: str, plan: Callable[[], dict[str, Any]]) -> dict[str, Any]:
     """Return the plan to act on. The answer may take hours, so everything is checked again after it."""
-    shown: list[str] = []
-
-    def planned() -> dict[str, Any]:
-        result = plan()
-        if result["lines"] != shown:
-            shown[:] = result["lines"]
-            for line in shown:
-                _print(line)
-        return result
-
-    if not options.yes and not options.check:
+    asks = not options.yes and not options.check
+    if asks:
         _require_terminal(options.verb)
-        if (first := planned()).get("targets") == []:
-            return first
-        _confirm(question)
-    return planned()
+    first = plan()
+    for line in first["lines"]:
+        _print(line)
+    if not asks or first.get("targets") == []:
+        return first
+    _confirm(question)
+    if (again := plan())["lines"] != first["lines"]:
+        for line in again["lines"]:
+            _print(line)
+    return again
 
 
 def _follow(task: Callable[[str], dict[str, Any]]) -> None:
