@@ -56,12 +56,14 @@ class LedgerFile:
         """
         if self._path.parent.is_dir():
             with self.locked():
-                self.write(0, HELD, doubt)
+                self.write(0, HELD, doubt or self.held_doubt())
 
     def held_doubt(self) -> str:
-        """Return the doubt that :meth:`hold` has stored."""
+        """Return the doubt that :meth:`hold` has stored, or may have stored."""
         ledger = self.read()
-        return ledger.message if isinstance(ledger, Ledger) and ledger.outcome == HELD else ""
+        if isinstance(ledger, Unknown):
+            return f"{self._path} is unreadable, and may have said that only this node has some commits"
+        return ledger.message if ledger.outcome == HELD else ""
 
     def clear(self) -> None:
         """Forget the attempts, unless a run is in progress."""

@@ -104,6 +104,20 @@ def test_the_doubt_outlasts_an_interrupted_rebuild(node):
     assert not node.options["rewind"]
 
 
+def test_the_doubt_outlasts_another_operation_that_holds_the_node(node, tmp_path):
+    node.doubt = LOSS
+    node.rebuild(Rebuild())
+    LedgerFile(tmp_path).hold()
+    node.rebuild(Rebuild())
+    assert not node.options["rewind"]
+
+
+def test_a_node_is_not_rewound_if_the_stored_doubt_is_unreadable(node, tmp_path):
+    (tmp_path / "rejoin.json").write_text('{"attempts": 0, "outc')
+    node.rebuild(Rebuild())
+    assert not node.options["rewind"]
+
+
 def test_a_node_is_not_rewound_if_its_cluster_manager_does_not_answer(node, monkeypatch):
     monkeypatch.setattr(node, "read", Mock(side_effect=PghaError("pgha-agent does not answer.")))
     node.rebuild(Rebuild())
