@@ -237,7 +237,8 @@ class Agent:
         paused, self._phase = self.pause.on, site_state.read().phase
         if paused or self._phase.forbids_start:
             self.candidacy.end()
-        if not paused:
+        # A start as the primary creates the lock while the data still looks shut down.
+        if not (paused or self.duties.starts):
             self.server.remove_lock_if_clean()
         self.candidacy.begins(current, now)
         o = self._observe(current, now)

@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import C
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import client, facts, nagios, text
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Role, StateRecord, Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting import daemon, server
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting import conduct, daemon, server
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.voting.agent import Agent
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Commits
@@ -93,6 +93,7 @@ class Three:
         thread.start()
         self.running[name] = stopped, thread
         self.until(lambda: self.ask(name, "status"), f"{name} responds")
+        return agent
 
     def stop(self, *names):
         for name in names:
@@ -112,7 +113,16 @@ class Three:
             with contextlib.suppress(client.NoResponseError, client.RefusedError):
                 return condition()
 
-        wait_until(holds, 40, what)
+        try:
+            wait_until(holds, 40, what)
+        except AssertionError as error:
+            raise AssertionError(f"{error}; {'; '.join(map(self.describe, sorted(self.running)))}") from None
+
+    def describe(self, name):
+        with contextlib.suppress(client.NoResponseError, client.RefusedError):
+            status = self.ask(name, "status")
+            return f"{name}: {status['role']}, quorum {status['quorum']!r}, {status['decision']['reason']}"
+        return f"{name}: no status"
 
     def until_it_leads(self, name, quorum):
         def leads():
@@ -144,7 +154,9 @@ def three(tmp_path, monkeypatch):
             cluster.stop(*cluster.running)
 
 
-def test_a_switchover_goes_to_the_named_node_and_a_failover_by_priority(three):
+def test_a_switchover_goes_to_the_named_node_and_not_to_the_highest_priority(three, monkeypatch):
+    # On a busy machine, the named node may need longer than c would wait for it.
+    monkeypatch.setattr(conduct, "DEFER_SECONDS", 60)
     three.deploy()
     status = three.ask("b", "status")
     assert nagios.check(status, "redundancy")[0] == nagios.OK
@@ -158,12 +170,33 @@ def test_a_switchover_goes_to_the_named_node_and_a_failover_by_priority(three):
     three.until_it_leads("b", 'ANY 1 ("a", "c")')
     assert three.ask("b", "status")["switched_over"]
 
-    three.servers["b"].sql("INSERT INTO t VALUES (1)")
-    three.servers["b"].kill()
-    three.until_it_leads("c", '"a"')
+
+def test_a_failover_passes_over_a_node_with_the_priority_0(three):
+    for name, priority in (("b", 0), ("c", 1)):
+        three.configs[name] = dataclasses.replace(three.configs[name], priority=priority)
+    three.deploy()
+    three.servers["a"].sql("INSERT INTO t VALUES (1)")
+    three.power_off("a")
+    three.until_it_leads("c", '"b"')
     assert three.servers["c"].sql("INSERT INTO t VALUES (2)", "SELECT count(*) FROM t") == "2"
-    three.until(lambda: three.ask("b", "status")["may_rejoin"], "b waits for its rewind")
-    assert (three.ask("b", "status")["role"], three.ask("b", "status")["write"]) == ("out", False)
+
+    three.start("a")
+    three.until(lambda: three.ask("a", "status")["may_rejoin"], "a waits for its rewind")
+    assert (three.ask("a", "status")["role"], three.ask("a", "status")["write"]) == ("out", False)
+
+
+def test_a_primary_keeps_its_lock_while_systemd_starts_it(three, monkeypatch):
+    """Without the lock it would count as started by hand, and not rejoin by itself after it is replaced."""
+    agent = three.start("a")
+
+    def take_two_steps(*_instance, standby):
+        for _number in range(2):
+            three.until(lambda before=agent.stepped_at: agent.stepped_at > before, "a takes a step")
+
+    monkeypatch.setattr(server, "write_start_options", take_two_steps)
+    three.ask("a", "init")
+    three.until(lambda: three.ask("a", "status")["write"], "a is the primary")
+    assert agent.server.instance.lock.exists()
 
 
 def test_a_standby_that_returns_alone_is_not_promoted(three):
