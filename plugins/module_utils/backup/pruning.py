@@ -98,7 +98,7 @@ class Pruning:
     def keep_only(self, choice: Choice) -> list[str]:
         """Drop the other relations. Return what has gone with them."""
         kept = {oid for catalog, oid in choice.needed if catalog == "pg_class"}
-        keys, others = self._ask(FOREIGN_KEYS), self._copy.column(OTHER_OBJECTS)
+        keys, others = self._ask(FOREIGN_KEYS), set(self._copy.column(OTHER_OBJECTS))
         for sequence, owner in self._ask(OWNED_SEQUENCES):
             if sequence in kept and owner not in kept:
                 self._ask(f"ALTER SEQUENCE {self._ask('SELECT %s::regclass::text', sequence)[0][0]} OWNED BY NONE")
@@ -107,9 +107,10 @@ class Pruning:
                 self._progress(f"leaving out {self._copy.shown(quoted)}")
                 self._ask(f"DROP {kind} IF EXISTS {quoted} CASCADE")
         lost = {name for table, name in set(keys) - set(self._ask(FOREIGN_KEYS)) if table in kept}
+        others -= set(self._copy.column(OTHER_OBJECTS))
         return [
-            *said("Left out, with the tables that they refer to, are the foreign keys", lost),
-            *said("Left out, with the tables that they use, are", set(others) - set(self._copy.column(OTHER_OBJECTS))),
+            *said("The recovered data lacks these foreign keys, which refer to tables that were not chosen", lost),
+            *said("The recovered data lacks these objects, which use tables that were not chosen", others),
             *self._keep_large_objects(),
         ]
 
@@ -123,7 +124,7 @@ class Pruning:
             f"SELECT FROM ({used}) AS used (id) WHERE id = m.oid) RETURNING 1) SELECT count(*) FROM gone"
         )
         if count:
-            return [f"Left out are {count} large objects that no oid column of these tables refers to."]
+            return [f"The recovered data lacks {count} large objects that no oid column of these tables refers to."]
         return []
 
     def _replace_roles(self, existing: Collection[str]) -> list[str]:
@@ -148,8 +149,8 @@ class Pruning:
         self._ask("DROP EXTENSION IF EXISTS pg_cron CASCADE")
         return [
             *self._replace_roles([self._copy.stored(role) for role in roles]),
-            *said("Left out, with its jobs, is the extension", scheduler),
-            *said("Left out are the subscriptions", self._copy.column(SUBSCRIPTIONS)),
+            *said("The recovered data lacks this extension and its jobs", scheduler),
+            *said("The recovered data lacks these subscriptions", self._copy.column(SUBSCRIPTIONS)),
         ]
 
     def without_rows(self) -> list[str]:

@@ -205,7 +205,7 @@ def test_so_do_a_schema_and_single_partitions_and_heirs_from_a_dump_file(site):
 def test_what_needs_a_table_that_was_not_chosen_is_named(site):
     name = site.database(REFERRED_TO, "DROP POLICY known ON lines")
     said = site.recover(name, 'DROP TABLE lines, "Old Stuff"."it\'s 100%" CASCADE', "lines")
-    assert re.search("with the tables that they use, are: .*function public.label", said), said
+    assert re.search("which use tables that were not chosen: .*function public.label", said), said
     assert re.search("for lack of a table that was not chosen, are: .*lines_head_fkey .*public.labels", said), said
     assert site.put_back()[1] == []
     assert site.server.sql("TABLE lines", database=name) == "1|1"
