@@ -287,9 +287,10 @@ class Cluster:
                 commands.append(" ".join(filter(None, (verb, name, result.decision))))
             advised = wait_until(self.advice, HEALTHY_SECONDS, "the cluster is healthy, or status advises another")
         # The last playbook prints the status, which must be accurate; but failover does not wait for a standby first.
-        if commands:
-            output = self.playbooks.run("status").output if verb == "failover" else result.output
-            assert _shows_recovery(output), output[-3000:]
+        redundant = not commands or (
+            self.status()["redundant"] if verb == "failover" else _shows_recovery(result.output)
+        )
+        assert redundant, result.output[-3000:]
         return commands
 
     def advice(self) -> list[tuple[str, ...]]:
